@@ -38,7 +38,9 @@ var table = []Connector{
 		Classes: []string{"org.apache.flink.cdc.connectors.postgres.source.PostgresSourceBuilder"},
 		releases: []release{
 			{flink: flink120, jars: []string{apacheFlink + "sql-connector-postgres-cdc:3.5.0"}},
-			{flink: since20, jars: changeCapture("postgres", postgres)},
+			// The default decoder needs protobuf, in the version that the format has.
+			{flink: flink20, jars: changeCapture("postgres", postgres, protobuf3)},
+			{flink: since21, jars: changeCapture("postgres", postgres, protobuf4)},
 		},
 	},
 	{
@@ -132,9 +134,9 @@ var table = []Connector{
 		// Not shaded: the classes that protoc generates use the original names.
 		Name: "protobuf", Factories: []string{"protobuf"},
 		releases: []release{
-			{flink: flink120, jars: []string{apacheFlink + "protobuf:1.20.0", "com.google.protobuf:protobuf-java:3.25.5"}},
-			{flink: flink20, jars: []string{apacheFlink + "protobuf:2.0.0", "com.google.protobuf:protobuf-java:3.25.5"}},
-			{flink: since21, jars: []string{apacheFlink + "protobuf:2.3.0", "com.google.protobuf:protobuf-java:4.32.1"}},
+			{flink: flink120, jars: []string{apacheFlink + "protobuf:1.20.0", protobuf3}},
+			{flink: flink20, jars: []string{apacheFlink + "protobuf:2.0.0", protobuf3}},
+			{flink: since21, jars: []string{apacheFlink + "protobuf:2.3.0", protobuf4}},
 		},
 	},
 	{
@@ -147,9 +149,11 @@ var table = []Connector{
 }
 
 const (
-	hadoop   = "hadoop"
-	debezium = "1.9.8.Final"
-	postgres = "org.postgresql:postgresql:42.7.15"
+	hadoop    = "hadoop"
+	debezium  = "1.9.8.Final"
+	postgres  = "org.postgresql:postgresql:42.7.15"
+	protobuf3 = "com.google.protobuf:protobuf-java:3.25.5"
+	protobuf4 = "com.google.protobuf:protobuf-java:4.32.1"
 	// kafkaClient3 is the first of version 3 that cannot send a batch to the wrong topic after a timeout (KAFKA-19012).
 	kafkaClient3 = "3.9.2"
 	// zstd is the one usual codec that Flink does not bring.

@@ -13,6 +13,9 @@ public enum Feature {
     SINK_CHECK("sink-check", "connectors/Sinks", "connectors/files/FileSinks"),
     SOURCE_CHECK(
             "source-check",
+            "patch/Code",
+            "patch/Methods",
+            "patch/Patch",
             "connectors/AskedSource",
             "connectors/kafka/TopicSource",
             "connectors/cdc/CapturedTables",

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher.connectors;
 
+import dev.waterwheel.launcher.patch.Patches;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Path;
@@ -22,6 +23,9 @@ public interface Connector {
     default List<URL> fitLibraries(List<URL> libraries, List<Path> named, List<URL> classPath) throws IOException {
         return libraries;
     }
+
+    /** Which faults does the library have, and how are its classes corrected? */
+    default void correctClasses(Patches classes) {}
 
     /** Does this program of the library always need its files with their variables filled in? */
     default boolean needsFilledFiles(String entryClass) {

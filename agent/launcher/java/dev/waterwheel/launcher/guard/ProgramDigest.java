@@ -1,6 +1,6 @@
 package dev.waterwheel.launcher.guard;
 
-import dev.waterwheel.launcher.program.ApplicationProperties;
+import dev.waterwheel.launcher.jars.Derived;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.File;
 import java.io.IOException;
@@ -51,8 +51,7 @@ final class ProgramDigest {
         if (known != null) {
             return known;
         }
-        try (ZipFile jar =
-                new ZipFile(ApplicationProperties.originalOf(file.toPath()).toFile())) {
+        try (ZipFile jar = new ZipFile(Derived.originalOf(file.toPath()).toFile())) {
             long sum = jar.stream()
                     .mapToLong(entry ->
                             (entry.getCrc() + 1) * (2L * entry.getName().hashCode() + 1))

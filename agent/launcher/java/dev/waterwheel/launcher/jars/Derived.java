@@ -8,11 +8,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarFile;
 import java.util.zip.ZipException;
 
 /** Jars that the launcher makes from those of a job. A check and the start after it make each only once. */
 public final class Derived {
+    private static final Map<Path, Path> ORIGINALS = new ConcurrentHashMap<>();
+
     private Derived() {}
 
     /** Writes a file that does not exist yet. */
@@ -30,6 +34,15 @@ public final class Derived {
             Files.move(part, jar, StandardCopyOption.ATOMIC_MOVE);
         }
         return jar;
+    }
+
+    /** Says that a derived jar makes no other program than its original, although it can differ between two runs. */
+    public static void noteOriginal(Path derived, Path original) {
+        ORIGINALS.put(derived, originalOf(original));
+    }
+
+    public static Path originalOf(Path jar) {
+        return ORIGINALS.getOrDefault(jar, jar);
     }
 
     /** Changes when a file is replaced. Fetched jars are named by their content, and each use of one changes its time. */

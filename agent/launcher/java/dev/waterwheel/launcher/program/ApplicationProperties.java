@@ -10,9 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Properties;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 
@@ -26,7 +24,6 @@ public final class ApplicationProperties {
 
     private static final String RESOURCE = "config.properties";
     private static final String KEY = "application_properties_file";
-    private static final Map<Path, Path> ORIGINALS = new ConcurrentHashMap<>();
 
     /** Null: the job has no such file, or its pod has it at the fixed path. */
     private final Path file;
@@ -67,13 +64,8 @@ public final class ApplicationProperties {
                 settings.store(out, null);
             }
         });
-        ORIGINALS.put(redirected, jar);
+        Derived.noteOriginal(redirected, jar);
         return redirected;
-    }
-
-    /** The copies of two runs differ in the path, although their program is the same. */
-    public static Path originalOf(Path jar) {
-        return ORIGINALS.getOrDefault(jar, jar);
     }
 
     private static Properties settingsIn(Path jar) throws IOException {

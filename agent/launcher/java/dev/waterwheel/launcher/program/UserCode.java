@@ -6,6 +6,7 @@ import dev.waterwheel.launcher.connectors.Connector;
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.jars.Derived;
 import dev.waterwheel.launcher.jars.Jars;
+import dev.waterwheel.launcher.patch.Patches;
 import java.io.IOException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -82,9 +83,15 @@ public final class UserCode {
                 libraries = connector.fitLibraries(libraries, named.libraries, searched);
             }
         }
+        jar = amazon.redirect(Planners.hide(jar));
+        try (Patches patches = new Patches(Derived.files(joined(urls(List.of(jar)), libraries, beside)))) {
+            Connectors.ALL.forEach(connector -> connector.correctClasses(patches));
+            libraries = joined(urls(patches.writeLibraries(jar)), libraries);
+            jar = patches.writeProgram(jar);
+        }
         List<URL> all = joined(libraries, beside);
         PackagedProgram program = PackagedProgram.newBuilder()
-                .setJarFile(amazon.redirect(Planners.hide(jar)).toFile())
+                .setJarFile(jar.toFile())
                 .setEntryPointClassName(main.isEmpty() ? null : main)
                 .setConfiguration(config)
                 .setUserClassPaths(Planners.hide(all))

@@ -3,6 +3,7 @@ package dev.waterwheel.launcher.program;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.waterwheel.launcher.jars.Derived;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ class ApplicationPropertiesTest {
         }
         Files.delete(copy);
         assertEquals(Map.of("application_properties_file", file.toString(), "own", "1"), settings);
-        assertEquals(jar, ApplicationProperties.originalOf(copy));
+        assertEquals(jar, Derived.originalOf(copy));
     }
 
     @Test

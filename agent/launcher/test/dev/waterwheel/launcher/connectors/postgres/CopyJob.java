@@ -1,0 +1,185 @@
+package dev.waterwheel.launcher.connectors.postgres;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.waterwheel.launcher.jars.Derived;
+import dev.waterwheel.launcher.patch.Patches;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.common.JobStatus;
+import org.apache.flink.api.common.functions.MapFunction;
+import org.apache.flink.api.common.state.ListState;
+import org.apache.flink.api.common.state.ListStateDescriptor;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.execution.SavepointFormatType;
+import org.apache.flink.runtime.execution.ExecutionState;
+import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
+import org.apache.flink.runtime.minicluster.MiniCluster;
+import org.apache.flink.runtime.state.FunctionInitializationContext;
+import org.apache.flink.runtime.state.FunctionSnapshotContext;
+import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.apache.flink.table.api.EnvironmentSettings;
+import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.types.Row;
+import org.apache.flink.types.RowKind;
+import org.apache.flink.util.TemporaryClassLoaderContext;
+
+/** A job that counts the rows of tables in its state, so that a change that is lost or repeated shows. It saves only on request. */
+final class CopyJob {
+    static final List<Path> JARS = Stream.of(
+                    System.getProperty("postgres.jars", "").split(","))
+            .map(Path::of)
+            .collect(Collectors.toList());
+
+    /** How often the running job has each row, by table. */
+    private static final Map<String, Map<String, Integer>> COPIES = new ConcurrentHashMap<>();
+
+    static volatile long nanosForARow;
+
+    private final MiniCluster flink;
+    private final Path directory;
+    private final Map<String, String> optionsOfTables;
+    private JobID id;
+
+    /** That the next start takes; null: none. */
+    String snapshot;
+
+    /** False: the job runs as with Waterwheel 1.0. */
+    boolean isCorrected = true;
+
+    CopyJob(MiniCluster flink, Path directory, Map<String, String> optionsOfTables) {
+        this.flink = flink;
+        this.directory = directory;
+        this.optionsOfTables = new TreeMap<>(optionsOfTables);
+    }
+
+    static Map<String, Integer> readCopy(String table) {
+        return new TreeMap<>(COPIES.getOrDefault(table, Map.of()));
+    }
+
+    void start() throws Exception {
+        List<URL> classPath = Derived.urls(listJars());
+        try (URLClassLoader classes = new URLClassLoader(
+                        classPath.toArray(URL[]::new), getClass().getClassLoader());
+                TemporaryClassLoaderContext ignored = TemporaryClassLoaderContext.of(classes)) {
+            JobGraph graph = build(classes);
+            graph.setClasspaths(classPath);
+            if (snapshot != null) {
+                graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(snapshot, false));
+            }
+            id = flink.submitJob(graph).get().getJobID();
+        }
+        CorrectionsTest.await("the start", this::runs);
+    }
+
+    private List<Path> listJars() throws Exception {
+        List<Path> jars = new ArrayList<>(JARS);
+        if (isCorrected) {
+            try (Patches patches = new Patches(JARS)) {
+                new PostgresConnector().correctClasses(patches);
+                assertEquals(List.of(), patches.listOmitted());
+                jars.addAll(0, patches.writeLibraries(JARS.get(0)));
+            }
+        }
+        return jars;
+    }
+
+    private JobGraph build(ClassLoader classes) {
+        Configuration config = Configuration.fromMap(Map.of(
+                "parallelism.default", "2",
+                "restart-strategy.type", "none",
+                "execution.checkpointing.interval", "1000 d",
+                "execution.checkpointing.dir", directory.toUri().toString(),
+                "execution.checkpointing.externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION"));
+        StreamExecutionEnvironment env = new StreamExecutionEnvironment(config, classes);
+        StreamTableEnvironment tables = StreamTableEnvironment.create(
+                env, EnvironmentSettings.newInstance().withClassLoader(classes).build());
+        optionsOfTables.forEach((table, options) -> {
+            tables.executeSql("CREATE TABLE " + table + " (id BIGINT, cents INT, PRIMARY KEY (id) NOT ENFORCED) WITH ("
+                    + options + ")");
+            tables.toChangelogStream(tables.from(table))
+                    .map(new Counter(table))
+                    .setParallelism(1)
+                    .sinkTo(new DiscardingSink<>())
+                    .setParallelism(1);
+        });
+        return env.getStreamGraph().getJobGraph(classes, new JobID());
+    }
+
+    boolean runs() throws Exception {
+        AccessExecutionGraph job = flink.getExecutionGraph(id).get();
+        if (job.getState() == JobStatus.FAILED) {
+            throw new AssertionError(job.getFailureInfo().getExceptionAsString());
+        }
+        List<ExecutionState> tasks = new ArrayList<>();
+        job.getAllExecutionVertices().forEach(task -> tasks.add(task.getExecutionState()));
+        return !tasks.isEmpty() && tasks.stream().allMatch(ExecutionState.RUNNING::equals);
+    }
+
+    void checkpoint() throws Exception {
+        snapshot = flink.triggerCheckpoint(id).get(1, TimeUnit.MINUTES);
+    }
+
+    void stop() throws Exception {
+        snapshot = flink.stopWithSavepoint(id, directory.toUri().toString(), false, SavepointFormatType.CANONICAL)
+                .get(1, TimeUnit.MINUTES);
+        flink.requestJobResult(id).get(1, TimeUnit.MINUTES);
+    }
+
+    void cancel() throws Exception {
+        if (id != null && !flink.getJobStatus(id).get().isTerminalState()) {
+            flink.cancelJob(id).get();
+            flink.requestJobResult(id).get(1, TimeUnit.MINUTES);
+        }
+    }
+
+    private static final class Counter implements MapFunction<Row, String>, CheckpointedFunction {
+        private static final long serialVersionUID = 1;
+
+        private final String table;
+        private transient Map<String, Integer> copy;
+        private transient ListState<String> state;
+
+        Counter(String table) {
+            this.table = table;
+        }
+
+        @Override
+        public String map(Row row) {
+            if (nanosForARow > 0) {
+                LockSupport.parkNanos(nanosForARow);
+            }
+            boolean adds = row.getKind() == RowKind.INSERT || row.getKind() == RowKind.UPDATE_AFTER;
+            copy.merge(row.getField(0) + ":" + row.getField(1), adds ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
+            return "";
+        }
+
+        @Override
+        public void snapshotState(FunctionSnapshotContext context) throws Exception {
+            state.update(copy.entrySet().stream().map(Object::toString).collect(Collectors.toList()));
+        }
+
+        @Override
+        public void initializeState(FunctionInitializationContext context) throws Exception {
+            state = context.getOperatorStateStore().getListState(new ListStateDescriptor<>("rows", String.class));
+            copy = new ConcurrentHashMap<>();
+            state.get().forEach(entry -> copy.put(entry.split("=")[0], Integer.valueOf(entry.split("=")[1])));
+            COPIES.put(table, copy);
+        }
+    }
+}
