@@ -40,6 +40,7 @@ final class Corrections {
             classes.correct("the first read in chunks can lose or repeat changes", Corrections::correctChunks);
             classes.correct("a TRUNCATE is not noticed", Corrections::noteTruncates);
         }
+        classes.correct("a failure just after the first read in chunks can lose changes", Corrections::correctConfirmation);
         classes.correct("each decoder but pgoutput can lose all changes", Corrections::correctTableNames);
         classes.correct("a first read that begins again can repeat changes", Corrections::correctFirstRead);
         classes.correct("the default source stops late, and repeats changes then", Corrections::correctEngine);
@@ -89,6 +90,11 @@ final class Corrections {
                                 "result",
                                 "$1.sourceOffset()",
                                 "this.maxSplitHighWatermarkMap"));
+    }
+
+    private static void correctConfirmation(Patch patch) {
+        patch.in(SOURCE + "fetch/PostgresStreamFetchTask", "commitCurrentOffset")
+                .returnIf(call(Chunks.class, "precedesStream", "$1"));
     }
 
     private static void noteTruncates(Patch patch) {

@@ -62,6 +62,9 @@ final class CopyJob {
     /** False: the job runs as with Waterwheel 1.0. */
     boolean isCorrected = true;
 
+    /** Of the sources. With 1 they are chained to their counters, so no rows wait in the network. */
+    int parallelism = 2;
+
     CopyJob(MiniCluster flink, Path directory, Map<String, String> optionsOfTables) {
         this.flink = flink;
         this.directory = directory;
@@ -101,7 +104,7 @@ final class CopyJob {
 
     private JobGraph build(ClassLoader classes) {
         Configuration config = Configuration.fromMap(Map.of(
-                "parallelism.default", "2",
+                "parallelism.default", Integer.toString(parallelism),
                 "restart-strategy.type", "none",
                 "execution.checkpointing.interval", "1000 d",
                 "execution.checkpointing.dir", directory.toUri().toString(),

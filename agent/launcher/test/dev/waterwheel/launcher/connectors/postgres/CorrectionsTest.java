@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,7 @@ class CorrectionsTest {
     private Connection database;
     private CopyJob job;
     private String decoder = "pgoutput";
+    private String moreOptions = "";
 
     @BeforeAll
     static void startFlink() throws Exception {
@@ -203,6 +205,7 @@ class CorrectionsTest {
     @ValueSource(booleans = {false, true})
     void twoTablesFlowAndStopUnderABacklog(boolean chunks) throws Exception {
         define(chunks, "orders", "refunds");
+        job.parallelism = 1;
         job.start();
         awaitExact("orders");
         awaitStream(); // its checkpoints complete although one table has no row
@@ -263,6 +266,24 @@ class CorrectionsTest {
         });
     }
 
+    /** The source confirms each checkpoint some checkpoints later. The first one is from before the stream, so it confirms nothing. */
+    @Test
+    void aCheckpointOfTheFirstReadDoesNotMoveTheSlot() throws Exception {
+        moreOptions = ", 'scan.lsn-commit.checkpoints-num-delay' = '100'";
+        define(true, "orders");
+        job.start();
+        awaitStream();
+        String slot = "SELECT confirmed_flush_lsn FROM pg_replication_slots WHERE slot_name = 'orders'";
+        List<String> before = query(slot);
+        run("INSERT INTO orders VALUES (1, 1)");
+        awaitExact("orders");
+        while (!job.snapshot.endsWith("chk-101")) {
+            job.checkpoint();
+        }
+        Thread.sleep(1500); // for a confirmation
+        assertEquals(before, query(slot));
+    }
+
     private void define(boolean chunks, String... tables) {
         Map<String, String> options = new TreeMap<>();
         for (String table : tables) {
@@ -274,7 +295,7 @@ class CorrectionsTest {
                                     + " 'table-name' = '%s', 'slot.name' = '%<s', 'decoding.plugin.name' = '%s',"
                                     + " 'scan.incremental.snapshot.enabled' = '%s', 'scan.incremental.snapshot.chunk.size' = '300',"
                                     + " 'debezium.heartbeat.interval.ms' = '300', 'debezium.status.update.interval.ms' = '500'",
-                            PORT, PASSWORD, table, decoder, chunks));
+                            PORT, PASSWORD, table, decoder, chunks) + moreOptions);
         }
         job = new CopyJob(flink, directory, options);
     }

@@ -43,6 +43,11 @@ public final class Chunks {
         return CURRENT.get().names.computeIfAbsent(table, CURRENT.get()::search);
     }
 
+    /** A checkpoint of the first read has no offset. The connector would confirm all that its stream has received since. */
+    public static boolean precedesStream(Object offsetOfCheckpoint) {
+        return offsetOfCheckpoint == null;
+    }
+
     private Object search(Object table) {
         for (Object name : tablesWithChunks.keySet()) {
             if (name.toString().endsWith("." + table)) {
