@@ -65,6 +65,8 @@ const (
 	CauseShorterTopic = "ShorterTopic" // a partition ends before the saved position
 	CauseSlotLost     = "SlotLost"     // PostgreSQL no longer has the replication slot, or its log
 	CauseSlotAhead    = "SlotAhead"    // the slot has been confirmed beyond the saved position
+	CauseSlotMoved    = "SlotMoved"    // the same, for a source whose own slot never passes its checkpoints
+	CauseTruncated    = "Truncated"    // a TRUNCATE has emptied a table, and the source does not pass that on
 	CauseBinlogPurged = "BinlogPurged" // MySQL has deleted the log at the saved position
 	CauseNewTopic     = "NewTopic"     // a topic was deleted and created again
 )

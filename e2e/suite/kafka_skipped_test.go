@@ -141,10 +141,10 @@ CREATE TABLE paid (k STRING, cents BIGINT, PRIMARY KEY (k) NOT ENFORCED) %sINSER
 		db.Run(t, "SELECT pg_replication_slot_advance('payments', pg_current_wal_lsn()); CHECKPOINT")
 		db.Stop(t)() // the crash leaves the slot without statistics
 		env.Run(t, "resume", job.Name, "--wait", timeout)
-		job.WaitWhy(t, "After a crash of PostgreSQL that is harmless")
-		says(t, env.Run(t, "get", "jobs"), "Running (RowsMayBeSkipped)")
+		job.WaitWhy(t, "replication slot payments had been moved past the saved position")
+		says(t, env.Run(t, "get", "jobs"), "Running (RowsSkipped)")
 		env.Run(t, "acknowledge", job.Name)
-		waitStatusHas(t, env, job, "RowsMayBeSkipped", false)
+		waitStatusHas(t, env, job, "RowsSkipped", false)
 	}
 
 	says(t, env.Run(t, "suspend", job.Name, "--wait", timeout), "Replication slot payments stays")

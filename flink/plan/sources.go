@@ -124,7 +124,8 @@ func checksumOfGaps(sources []flink.SourceObserved) uint32 {
 }
 
 func (r *SourcesRecord) takeGap(c *RunRecord, source flink.SourceObserved, now time.Time) {
-	if source.Gap.Cause == flink.CauseSlotUnused && c.Sources.GoesBack { // new or not, the slot cannot go back
+	isSlotAhead := source.Gap.Cause == flink.CauseSlotUnused || source.Gap.Cause == flink.CauseSlotMoved
+	if isSlotAhead && c.Sources.GoesBack { // new or not, the slot cannot go back
 		source.Gap.Kind, source.Gap.Cause = flink.RowsSkipped, flink.CauseSlotAhead
 	}
 	isKnown := slices.ContainsFunc(r.Skips, func(s Skip) bool { return s.isGapOf(source) })

@@ -62,6 +62,17 @@ func TestASlotThatIsAheadIsAGapOnlyIfTheJobGoesBack(t *testing.T) {
 	}
 }
 
+func TestAMovedSlotIsAlwaysAGapAndBlamesNoReaderIfTheJobGoesBack(t *testing.T) {
+	for goesBack, want := range map[bool]string{false: flink.CauseSlotMoved, true: flink.CauseSlotAhead} {
+		p, run := new(ledger), restoredRun()
+		run.Sources.GoesBack = goesBack
+		p.noteSources(run, flink.JobObserved{Sources: answerWith(flink.CauseSlotMoved, "a")})
+		if skips := p.m.Sources.Skips; len(skips) != 1 || skips[0].Cause != want {
+			t.Errorf("want %s, got %+v", want, skips)
+		}
+	}
+}
+
 func TestSourcesAreAskedAgainAfterEachRestore(t *testing.T) {
 	p, run := new(ledger), restoredRun()
 	first, later := &flink.Restored{At: time.Unix(1, 0)}, &flink.Restored{At: time.Unix(2, 0)}

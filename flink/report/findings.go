@@ -70,6 +70,9 @@ func meaning(f flink.Finding) string {
 	case f.Cause == flink.CauseUnpublished:
 		return "Changes were skipped while a table was outside its publication"
 	}
+	if f.Cause == flink.CauseTruncated {
+		return "A table was emptied, and its copy was not"
+	}
 	return meaningOf[f.Kind]
 }
 

@@ -16,6 +16,8 @@ func gapOf(f flink.Finding) string {
 		flink.CauseShorterTopic: fmt.Sprintf("topic %s ended before the saved position, so it was created again or has lost records", f.Origin),
 		flink.CauseSlotLost:     fmt.Sprintf("replication slot %s was lost, with the changes in %s of PostgreSQL's log", f.Origin, log),
 		flink.CauseSlotAhead:    fmt.Sprintf("replication slot %s had moved past the snapshot, by the changes in %s of PostgreSQL's log", f.Origin, log),
+		flink.CauseSlotMoved:    fmt.Sprintf("replication slot %s had been moved past the saved position, by the changes in %s of PostgreSQL's log. Another reader has used it, or it was created again", f.Origin, log),
+		flink.CauseTruncated:    fmt.Sprintf("a TRUNCATE had emptied a table that is read through replication slot %s. The source passes no TRUNCATE on, so the sinks keep the old rows", f.Origin),
 		flink.CauseBinlogPurged: fmt.Sprintf("MySQL had deleted its binary log at the saved position in %s", f.Origin),
 		flink.CauseNewTopic:     fmt.Sprintf("topic %s had been deleted and created again. The source kept its offsets in the old topic, which can skip the first records of the new one", f.Origin),
 		flink.CauseUnpublished:  fmt.Sprintf("table %s was in its publication again. PostgreSQL does not send its changes from the time before", f.Origin),

@@ -164,7 +164,11 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
             nextLook = System.nanoTime() + (isStarting() ? BETWEEN_FIRST_LOOKS : BETWEEN_LOOKS).toNanos();
             lookOnce();
         }
+        noteOffset(offsetIn(newest));
     }
+
+    /** Tells what the source has noted in its own offset, which is empty during the first read. */
+    protected void noteOffset(String offset) {}
 
     private void lookOnce() {
         try (Connection database = connect(jobClasses)) {

@@ -7,6 +7,7 @@ import static dev.waterwheel.internals.ConnectorMembers.SLOT_NAME;
 import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.cdc.FirstRead;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
+import dev.waterwheel.launcher.connectors.postgres.hooks.LogPosition;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -34,6 +35,7 @@ final class SlotSource extends LogSource {
 
     private final String slotName;
     private final DatabaseWatch watch;
+    private volatile String toldTruncate;
 
     SlotSource(Object part) {
         super(part, Map.of(DATABASE_NAME, DATABASE + "dbname", SLOT_NAME, SLOT, PLUGIN_NAME, "plugin.name"), "lsn");
@@ -87,13 +89,17 @@ final class SlotSource extends LogSource {
     }
 
     /**
-     * A slot that is ahead proves no gap, since the driver also confirms parts of the log that have no change for the job. It
+     * A corrected source confirms only what its checkpoints have, so a slot that is ahead of it is a gap. For an offset that was saved
+     * without {@link Corrections}, that proves nothing: the driver also confirms parts of the log that have no change for the job. It
      * is one if the job goes back to an older snapshot, which the agent knows, or if the slot has been created again. A new
      * slot has no statistics, but neither has any slot after a crash of the server.
      */
     @Override
     protected void askLog(Connection database, String offset, boolean isFirst) throws SQLException {
-        long saved = Long.parseLong(valueOf("lsn", offset));
+        noteOffset(offset);
+        boolean isCorrected = !valueOf(LogPosition.RECORDS, offset).isEmpty();
+        long committed = isCorrected ? Long.parseLong("0" + valueOf("lsn_commit", offset)) : 0;
+        long saved = Math.max(Long.parseLong(valueOf("lsn", offset)), committed);
         try (ResultSet slot = query(database, OF_SLOT, slotName)) {
             slot.next();
             long ahead = slot.getLong(1) - saved;
@@ -101,12 +107,24 @@ final class SlotSource extends LogSource {
             if (slot.getObject(1) == null || "lost".equals(slot.getString(2))) {
                 tellLostPosition("SlotLost", slotName, saved, Math.max(slot.getLong(3) - saved, 0), 0);
             } else if (ahead > 0 && isFirst) {
-                if (hasStreamed && isUnused(database)) {
+                if (isCorrected) {
+                    tellLostPosition("SlotMoved", slotName, saved, ahead, 0);
+                } else if (hasStreamed && isUnused(database)) {
                     tellSuspicion("SlotUnused", slotName, saved, ahead);
                 } else {
                     tellLostPosition("SlotAhead", slotName, saved, ahead, 0);
                 }
             }
+        }
+    }
+
+    /** Tells each TRUNCATE once, so that it does not hide a later gap. */
+    @Override
+    protected void noteOffset(String offset) {
+        String truncate = valueOf(LogPosition.TRUNCATE, offset);
+        if (!truncate.isEmpty() && !truncate.equals(toldTruncate)) {
+            toldTruncate = truncate;
+            tellGap("Truncated", slotName, truncate, 0, 0);
         }
     }
 
