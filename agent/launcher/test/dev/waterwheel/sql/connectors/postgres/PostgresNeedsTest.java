@@ -161,6 +161,15 @@ class PostgresNeedsTest {
     }
 
     @Test
+    void aNewIncrementalSourceNeedsPgoutputAndOneThatHasRunKeepsItsDecoder() {
+        UsedTable source = source("orders", "decoding.plugin.name", "decoderbufs", "scan.incremental.snapshot.enabled", "true");
+        addSlot("other", "decoderbufs");
+        assertRefused("'pgoutput', or use the default source", source);
+        addSlot("orders", "decoderbufs");
+        assertEquals(Finding.Kind.PASSED, kindOf(source));
+    }
+
+    @Test
     void aSourceThatReadsNoLogNeedsOnlyItsRows() {
         facts.walLevel = "replica";
         facts.mayReplicate = false;

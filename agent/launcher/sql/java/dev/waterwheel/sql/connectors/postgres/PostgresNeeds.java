@@ -89,8 +89,17 @@ final class PostgresNeeds {
 
     /** Only the creation of a slot proves that a library loads, and a check creates none. */
     private void checkDecoder() {
+        boolean isBuiltIn = capture.decoder.equals(PostgresCapture.BUILT_IN_DECODER);
+        if (capture.backfills && !isBuiltIn && !facts.slots.containsKey(capture.slot)) {
+            require(
+                    capture.decoderKey,
+                    "with this decoder the incremental source can lose changes in its first read, so set '"
+                            + capture.decoderKey + "' = 'pgoutput', or use the default source",
+                    "");
+            return;
+        }
         boolean isInUse = facts.slots.values().stream().anyMatch(slot -> capture.decoder.equals(slot.decoder));
-        if (isInUse || capture.decoder.equals(PostgresCapture.BUILT_IN_DECODER)) {
+        if (isInUse || isBuiltIn) {
             return;
         }
         if (!capture.decoder.equals("decoderbufs")) {
