@@ -40,7 +40,8 @@ final class Corrections {
             classes.correct("the first read in chunks can lose or repeat changes", Corrections::correctChunks);
             classes.correct("a TRUNCATE is not noticed", Corrections::noteTruncates);
         }
-        classes.correct("a failure just after the first read in chunks can lose changes", Corrections::correctConfirmation);
+        classes.correct(
+                "a failure just after the first read in chunks can lose changes", Corrections::correctConfirmation);
         classes.correct("each decoder but pgoutput can lose all changes", Corrections::correctTableNames);
         classes.correct("a first read that begins again can repeat changes", Corrections::correctFirstRead);
         classes.correct("the default source stops late, and repeats changes then", Corrections::correctEngine);

@@ -290,12 +290,13 @@ class CorrectionsTest {
             options.put(
                     table,
                     String.format(
-                            "'connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '%s', 'username' = 'postgres',"
-                                    + " 'password' = '%s', 'database-name' = 'postgres', 'schema-name' = 'public',"
-                                    + " 'table-name' = '%s', 'slot.name' = '%<s', 'decoding.plugin.name' = '%s',"
-                                    + " 'scan.incremental.snapshot.enabled' = '%s', 'scan.incremental.snapshot.chunk.size' = '300',"
-                                    + " 'debezium.heartbeat.interval.ms' = '300', 'debezium.status.update.interval.ms' = '500'",
-                            PORT, PASSWORD, table, decoder, chunks) + moreOptions);
+                                    "'connector' = 'postgres-cdc', 'hostname' = '127.0.0.1', 'port' = '%s', 'username' = 'postgres',"
+                                            + " 'password' = '%s', 'database-name' = 'postgres', 'schema-name' = 'public',"
+                                            + " 'table-name' = '%s', 'slot.name' = '%<s', 'decoding.plugin.name' = '%s',"
+                                            + " 'scan.incremental.snapshot.enabled' = '%s', 'scan.incremental.snapshot.chunk.size' = '300',"
+                                            + " 'debezium.heartbeat.interval.ms' = '300', 'debezium.status.update.interval.ms' = '500'",
+                                    PORT, PASSWORD, table, decoder, chunks)
+                            + moreOptions);
         }
         job = new CopyJob(flink, directory, options);
     }

@@ -162,7 +162,8 @@ class PostgresNeedsTest {
 
     @Test
     void aNewIncrementalSourceNeedsPgoutputAndOneThatHasRunKeepsItsDecoder() {
-        UsedTable source = source("orders", "decoding.plugin.name", "decoderbufs", "scan.incremental.snapshot.enabled", "true");
+        UsedTable source =
+                source("orders", "decoding.plugin.name", "decoderbufs", "scan.incremental.snapshot.enabled", "true");
         addSlot("other", "decoderbufs");
         assertRefused("'pgoutput', or use the default source", source);
         addSlot("orders", "decoderbufs");
