@@ -168,6 +168,8 @@ func TestCopyTakesAnAddedTableOnlyWithItsOption(t *testing.T) {
 	db.Run(t, `CREATE TABLE orders (id INT PRIMARY KEY); INSERT INTO orders VALUES (11);
 CREATE TABLE refunds (id INT PRIMARY KEY); INSERT INTO refunds VALUES (21)`)
 	job := writingJob(t, env, "file://"+compiledProgram(t, "captured", libraries...), "captured.Captured", "  connectors: [mysql-cdc]\n")
+	env.RunWith(t, mysql.Password, "secret", "set", "database")
+	job.Spec.Sizing = strings.Replace(job.Spec.Sizing, "env: [", "env: [{name: PASSWORD, sealed: database}, ", 1)
 	job.Spec.Args = []string{db.Port, mysql.User, "shop.orders", "false"}
 	job.Start(t)
 	waitPrinted(t, env, job, `"after":{"id":11}`)

@@ -15,7 +15,7 @@ public class Captured {
                 .hostname("127.0.0.1")
                 .port(Integer.parseInt(args[0]))
                 .username(args[1])
-                .password(System.getenv("POSTGRES_PASSWORD"))
+                .password(System.getenv("PASSWORD"))
                 .serverTimeZone("UTC")
                 .databaseList(".*")
                 .tableList(args[2].split(","))
