@@ -43,9 +43,9 @@ func startRefused(t *testing.T, env *framework.Env, job *framework.Job, run func
 	t.Helper()
 	job.Apply(t)
 	job.WaitWhy(t, reasons[0])
-	job.WaitStopped(t, "Failed")
+	job.WaitWhy(t, "waterwheel restart JOB") // It is advised when the processes of the refused run have ended.
 	why := env.Run(t, "why", job.Name)
-	says(t, why, append(reasons, "waterwheel restart "+job.Name)...)
+	says(t, why, reasons...)
 	run(t, statementsIn(t, why))
 	env.Run(t, "restart", job.Name, "--wait", timeout)
 }
