@@ -44,7 +44,7 @@ func TestFlinkVersionLinks(t *testing.T) {
 	framework.Must(t, javajar.Build(t.Context(), options, fstest.MapFS{"Links.java": {Data: linksSource}}, tool))
 
 	args := []string{"-XX:TieredStopAtLevel=1", "-cp", tool + ":" + classPath, "dev.waterwheel.internals.Links"}
-	for _, name := range []string{"kafka", "postgres-cdc", "mysql-cdc", "iceberg"} {
+	for _, name := range []string{"kafka", "postgres-cdc", "mysql-cdc", "iceberg", "paimon"} {
 		root := repository(t, name)
 		for _, compiled := range []bool{false, true} {
 			program := []string{"../../agent/launcher/sql/sql.jar"}
