@@ -28,7 +28,7 @@ class ConnectorTableTest {
     /** Each question of the manual, followed by the methods that can answer it. */
     private static final List<List<String>> OF_SOURCES = List.of(
             List.of("Which data does a source read?", "identifyInput", "askIdentity"),
-            List.of("What does it use alone?", "describeClaim"),
+            List.of("What does it use alone?", "findClaim"),
             List.of("What must its system have?", "findServer", "checkPlugin"),
             List.of("Is its saved position still there?", "watchPosition"),
             List.of("Can it [replay](jobs/replay.md)?", "askPast"),
