@@ -20,6 +20,8 @@ type Fence struct {
 
 	// Reprocessing is why rows that are processed again can do harm before the sinks. A failover has no choice, and a stop has.
 	Reprocessing SwitchObstacle `json:",omitzero"`
+
+	Outputs []Output `json:",omitempty"` // at most MaxOutputs; none: they are not known
 }
 
 // SinkLimit names a sink that causes a limit.
@@ -38,7 +40,7 @@ func (f Fence) Known() bool { return f.On || len(f.Limits) > 0 }
 func (f Fence) Equal(o Fence) bool {
 	sameSinks := f.SinksChecked == o.SinksChecked && slices.Equal(f.Sinks, o.Sinks) && slices.Equal(f.Repeating, o.Repeating)
 	sameLimits := slices.Equal(f.Limits, o.Limits) && f.Reprocessing == o.Reprocessing
-	return f.On == o.On && sameLimits && sameSinks
+	return f.On == o.On && sameLimits && sameSinks && slices.Equal(f.Outputs, o.Outputs)
 }
 
 // Sentences say why a failover could write output twice or lose it. None: it cannot.
@@ -49,9 +51,7 @@ func (f Fence) Sentences() (all []string) {
 	for _, l := range f.Limits {
 		all = append(all, f.sentenceWithSinks(l))
 	}
-	if len(f.Repeating) > 0 {
-		all = append(all, repeatingSentence(f.Repeating))
-	}
+	all = append(all, f.describeRepeating()...)
 	if f.On && !f.SinksChecked {
 		all = append(all, uncheckedSinksSentence)
 	}
@@ -73,6 +73,27 @@ func (f Fence) sentenceWithSinks(l Limit) string {
 		return fmt.Sprintf("%s: %s. %s", text.effect, strings.Join(names, ", "), text.remedy)
 	}
 	return l.Sentence()
+}
+
+// describeRepeating tells the sinks that replace a row from those that may have it twice.
+func (f Fence) describeRepeating() (sentences []string) {
+	var replacing, others []string
+	for _, sink := range f.Repeating {
+		if f.replacesRows(sink) {
+			replacing = append(replacing, sink)
+		} else {
+			others = append(others, sink)
+		}
+	}
+	if len(others) > 0 {
+		sentences = append(sentences, repeatingSentence(others))
+	}
+	if len(replacing) > 0 {
+		sentences = append(sentences, fmt.Sprintf("Sinks that replace rows by their key get no row twice in a failover: %s. "+
+			"They have no transactions, so they show older values until the job has caught up, and the lost cluster can overwrite newer ones.",
+			strings.Join(replacing, ", ")))
+	}
+	return sentences
 }
 
 func repeatingSentence(sinks []string) string {

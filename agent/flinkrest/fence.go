@@ -19,6 +19,7 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 		Limits    []flink.Limit     `json:"limits"`
 		Repeating []string          `json:"repeating"`
 		Sinks     []flink.SinkLimit `json:"sinks"` // nil: an older launcher
+		Outputs   []flink.Output    `json:"outputs"`
 		TakenOver bool              `json:"takenOver"`
 		SavedAs   string            `json:"savedAs"`
 
@@ -44,6 +45,9 @@ func (c *Client) fence(ctx context.Context, endpoint string, job *flink.JobObser
 	}
 	for _, name := range a.Repeating[:min(len(a.Repeating), flink.MaxRepeating)] {
 		job.Fence.Repeating = append(job.Fence.Repeating, failure.OneLine(name))
+	}
+	for _, o := range a.Outputs[:min(len(a.Outputs), flink.MaxOutputs)] {
+		job.Fence.Outputs = append(job.Fence.Outputs, flink.Output{Name: failure.OneLine(o.Name), Writing: o.Writing.Known()})
 	}
 	job.FeaturesOff, job.Speed = flink.FeaturesOffOf(a.FeaturesOff).Known(), speed.Known(a.Speed)
 	if a.SavedAs != "" {

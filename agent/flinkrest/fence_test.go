@@ -40,6 +40,10 @@ func TestAFenceTellsOfItself(t *testing.T) {
 	for answer, want := range map[string]flink.Fence{
 		`{"on":true,"sinks":[],"reprocessing":"AsyncIO"}`:                         {On: true, Reprocessing: "AsyncIO", SinksChecked: true},
 		`{"on":true,"sinks":[{"name":"a","limit":"OpenFile"}],"reprocessing":""}`: {On: true, SinksChecked: true, Sinks: []flink.SinkLimit{{Name: "a", Limit: flink.LimitOpenFile}}},
+
+		`{"on":true,"reprocessing":"","outputs":[{"name":"a","writing":"Appends"},{"name":"b","writing":"Other"}]}`: {
+			On: true, Outputs: []flink.Output{{Name: "a", Writing: flink.WritingAppends}, {Name: "b"}},
+		},
 	} {
 		if j = look(newWorld(t, "2.3.0").tool(answer), flink.JobRunning, flink.RESTQuery{Fence: true}); !j.Fence.Equal(want) {
 			t.Errorf("%s: fence %+v", answer, j.Fence)

@@ -28,8 +28,8 @@ var verbatim = fields{
 	"FailureGroup":  "origin process_id",
 	"RefusedChange": "id", "Fence": "limits reprocessing", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
 	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id", "ReplayProgress": "id",
-	"Finding": "kind cause vertex",
-	"Head":    "kind snapshot", "VersionVerdict": "kind", "Intent": "kind outcome change_id change_state change_since change_lose_history compared_id",
+	"Finding": "kind cause vertex", "Output": "writing",
+	"Head": "kind snapshot", "VersionVerdict": "kind", "Intent": "kind outcome change_id change_state change_since change_lose_history compared_id",
 }
 
 // headed are the texts that begin with the agent's own words.

@@ -42,6 +42,7 @@ func (f talkative) Observe(ctx context.Context, endpoint string, q flink.RESTQue
 		}}}
 		if j.Fence.Known() {
 			j.Fence.Limits, j.Fence.Repeating = []flink.Limit{flink.Limit(chosen("Limit"))}, []string{chosen("Sink")}
+			j.Fence.Outputs = []flink.Output{{Name: chosen("Output"), Writing: flink.Writing(chosen("Writing"))}}
 		}
 		if f.elsewhere.Load() && !j.Latest.IsZero() {
 			j.Latest.Path = strings.Replace(j.Latest.Path, "/checkpoints/", "/"+chosen("Checkpoint")+"/", 1)

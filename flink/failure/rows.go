@@ -178,6 +178,13 @@ var rows = withConnectors(slices.Concat(noLoginRows, podRows, jvmRows, pluginRow
 		Sentence: "the new address of a table gives no answer; correct it, or restart the job to check again, or set spec.check: never",
 	},
 	{
+		ID:       "catalog-refused",
+		Texts:    []string{" is not opened: "},
+		With:     []string{ofStatement},
+		Kind:     Permanent,
+		Sentence: "options of a catalog would have no effect; put them where they work",
+	},
+	{
 		ID:       "table-refused",
 		Texts:    []string{", option '"},
 		With:     []string{ofStatement},

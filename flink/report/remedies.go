@@ -183,6 +183,9 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 		}
 	case flink.StateEmpty:
 		a.Title, a.Warning = "Let operators start empty", refused.Warning(flink.StateEmpty)+"."
+		if outputs := f.Status.Fence.Outputs; len(outputs) > 0 {
+			a.Warning = strings.Join(append([]string{a.Warning}, DescribeSetback(EmptyOperators, outputs)...), " ")
+		}
 	}
 	return a
 }

@@ -56,6 +56,7 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 		resp.Notes = slices.Concat(resp.Notes, asked.After(job.History), asked.OfSpec(want.Spec), flink.Notes(want.Spec))
 		resp.Notes = append(resp.Notes, s.obstacles(job)...)
 		resp.Notes = append(resp.Notes, preview.SourcesAtEdit(reported, before.Spec, job.Spec, time.Now())...)
+		resp.Notes = append(resp.Notes, preview.SinksAtEdit(reported, before.Job, job.Spec)...)
 	}
 	resp.Notes = append(resp.Notes, job.Spec.MemoryWarnings(reported)...)
 
@@ -233,9 +234,11 @@ func (s *service) RestartJob(ctx context.Context, req *adminv1.RestartJobRequest
 		return nil, s.withNear(err, tenant, req.GetName())
 	}
 
-	notes := slices.Concat(whyNot, s.obstacles(job), preview.SourcesAtOlderSnapshot(s.lastReported(job), from))
+	reported := s.lastReported(job)
+	notes := slices.Concat(whyNot, s.obstacles(job), preview.SourcesAtOlderSnapshot(reported, from))
+	warnings := preview.SinksAtRestart(reported, from)
 
-	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job), Notes: notes}.Build(), nil
+	return adminv1.RestartJobResponse_builder{Job: s.show(ctx, job), Notes: notes, Warnings: warnings}.Build(), nil
 }
 
 // whyNoRestart says why a plain restart would do nothing. That a job is suspended, clients read from the job.

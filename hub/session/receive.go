@@ -391,6 +391,9 @@ func trimFence(f *flink.Fence, s *flink.LifeSign) {
 	for i := range f.Sinks {
 		shorten(&f.Sinks[i].Name, (*string)(&f.Sinks[i].Limit))
 	}
+	for i := range f.Outputs {
+		shorten(&f.Outputs[i].Name, (*string)(&f.Outputs[i].Writing))
+	}
 }
 
 // shorten cuts texts in place.

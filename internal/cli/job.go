@@ -95,4 +95,5 @@ func sayRestart(cmd *cobra.Command, req *adminv1.RestartJobRequest, resp *adminv
 		say(cmd, "job/%s restarting%s", name, how)
 	}
 	sayNotes(cmd, resp.GetNotes())
+	sayNotes(cmd, resp.GetWarnings())
 }

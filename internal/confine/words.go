@@ -167,6 +167,10 @@ func fence(f flink.Fence) flink.Fence {
 	for i, s := range f.Sinks {
 		f.Sinks[i].Limit = limit(s.Limit)
 	}
+	f.Outputs = slices.Clone(f.Outputs)
+	for i, o := range f.Outputs {
+		f.Outputs[i].Writing = o.Writing.Known()
+	}
 	return f
 }
 

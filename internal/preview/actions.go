@@ -22,14 +22,14 @@ func OfRestart(j *Job, c Cluster, r RestartRequest) Outcome {
 		o.Action = FailOver
 		o.addDelays(j, c)
 		o.warn("This restart is a failover, since another failover has fenced the job. It fences each other run of the job, also in another cluster.")
-		if o.sayNamedStart(r.From); r.From == "" {
+		if o.sayNamedStart(j, r.From); r.From == "" {
 			o.say("The job continues in %s from the newest snapshot in the state storage.", c.Name)
 		}
 		return o
 	case j.isSuspended():
 		o.Action = Nothing
 		o.warn("The job is suspended, and a restart does not start it. Resume it to start it.")
-		o.sayNamedStart(r.From)
+		o.sayNamedStart(j, r.From)
 		return o
 	case j.hasEnded() || j.isFenced() || !j.MayHaveRun:
 		o.Action = Start
@@ -78,7 +78,7 @@ func startWords(from string) string {
 func (o *Outcome) sayStateAtRestart(j *Job, r RestartRequest) {
 	switch start := history.NextOf(j.restarted(r)); {
 	case r.From != "":
-		o.sayNamedStart(r.From)
+		o.sayNamedStart(j, r.From)
 	case o.Action == Start:
 		o.sayStart(start)
 	case r.NoSavepoint:
@@ -93,13 +93,14 @@ func (o *Outcome) sayStateAtRestart(j *Job, r RestartRequest) {
 	}
 }
 
-func (o *Outcome) sayNamedStart(from string) {
+func (o *Outcome) sayNamedStart(j *Job, from string) {
 	switch {
 	case from == flink.FromNothing:
 		o.warn("Its next run starts without any state.")
 	case from != "":
 		o.warn("Its next run starts from the named snapshot and repeats all work after it, so output can be written twice.")
 	}
+	o.Warnings = append(o.Warnings, SinksAtRestart(j.Status, from)...)
 }
 
 // OfDelete is what a deletion would do. policy is the one that applies, never empty.

@@ -125,6 +125,7 @@ func (e Edit) Outcome(check Check) Outcome {
 	if j := e.Job; j != nil {
 		e.sayOfJob(&o, j)
 		o.Effects = append(o.Effects, SourcesAtEdit(j.Status, j.Spec, e.Want, j.Now)...)
+		o.Warnings = append(o.Warnings, SinksAtEdit(j.Status, j.Job, e.Want)...)
 	}
 	return o
 }

@@ -85,8 +85,7 @@ func sourcesAtRest(s flink.Status, before, after flink.Spec, now time.Time) []st
 
 // SourcesAtOlderSnapshot say which sources cannot give their rows again if a job starts from an earlier snapshot.
 func SourcesAtOlderSnapshot(s flink.Status, from string) (notes []string) {
-	isNewest := s.State == flink.Suspended && flink.SamePath(from, s.Snapshot.Path)
-	if from == "" || from == flink.FromNothing || isNewest {
+	if from == "" || from == flink.FromNothing || isNewestAtRest(s, from) {
 		return nil
 	}
 	for _, source := range s.Sources {

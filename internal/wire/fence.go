@@ -18,6 +18,9 @@ func fenceToProto(f flink.Fence) *flinkv1.Fence {
 	for _, s := range f.Sinks {
 		p.Sinks = append(p.Sinks, flinkv1.SinkLimit_builder{Name: s.Name, Limit: string(s.Limit)}.Build())
 	}
+	for _, o := range f.Outputs {
+		p.Outputs = append(p.Outputs, flinkv1.Output_builder{Name: o.Name, Writing: string(o.Writing)}.Build())
+	}
 	for _, l := range f.Limits {
 		p.Limits = append(p.Limits, string(l))
 	}
@@ -30,6 +33,9 @@ func fenceFromProto(p *flinkv1.Fence) flink.Fence {
 	f.Reprocessing = flink.SwitchObstacle(p.GetReprocessing())
 	for _, s := range p.GetSinks()[:min(len(p.GetSinks()), flink.MaxRepeating)] {
 		f.Sinks = append(f.Sinks, flink.SinkLimit{Name: s.GetName(), Limit: flink.Limit(s.GetLimit())})
+	}
+	for _, o := range p.GetOutputs()[:min(len(p.GetOutputs()), flink.MaxOutputs)] {
+		f.Outputs = append(f.Outputs, flink.Output{Name: o.GetName(), Writing: flink.Writing(o.GetWriting())})
 	}
 	for _, l := range limits[:min(len(limits), maxLimits)] {
 		f.Limits = append(f.Limits, flink.Limit(l))

@@ -40,7 +40,8 @@ class ConnectorTableTest {
     private static final List<List<String>> OF_SINKS = List.of(
             List.of("Where does a sink commit?", "identifyOutput"),
             List.of("What does it use alone?", "findTransactions"),
-            List.of("What does a failover repeat?", "judgeFailover"));
+            List.of("What does a failover repeat?", "judgeFailover"),
+            List.of("What stays after a start from an older or empty state?", "judgeOlderStart"));
 
     /** Both halves of each connector. */
     private final List<Object> listed = Stream.of(

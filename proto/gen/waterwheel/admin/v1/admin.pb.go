@@ -6785,11 +6785,12 @@ func (b0 RestartJobRequest_builder) Build() *RestartJobRequest {
 }
 
 type RestartJobResponse struct {
-	state            protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Job   *v1.Job                `protobuf:"bytes,1,opt,name=job"`
-	xxx_hidden_Notes []string               `protobuf:"bytes,2,rep,name=notes"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state               protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Job      *v1.Job                `protobuf:"bytes,1,opt,name=job"`
+	xxx_hidden_Notes    []string               `protobuf:"bytes,2,rep,name=notes"`
+	xxx_hidden_Warnings []string               `protobuf:"bytes,3,rep,name=warnings"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *RestartJobResponse) Reset() {
@@ -6831,12 +6832,23 @@ func (x *RestartJobResponse) GetNotes() []string {
 	return nil
 }
 
+func (x *RestartJobResponse) GetWarnings() []string {
+	if x != nil {
+		return x.xxx_hidden_Warnings
+	}
+	return nil
+}
+
 func (x *RestartJobResponse) SetJob(v *v1.Job) {
 	x.xxx_hidden_Job = v
 }
 
 func (x *RestartJobResponse) SetNotes(v []string) {
 	x.xxx_hidden_Notes = v
+}
+
+func (x *RestartJobResponse) SetWarnings(v []string) {
+	x.xxx_hidden_Warnings = v
 }
 
 func (x *RestartJobResponse) HasJob() bool {
@@ -6856,6 +6868,8 @@ type RestartJobResponse_builder struct {
 	Job *v1.Job
 	// Why the cluster will not follow now, in sentences.
 	Notes []string
+	// What a start from an older or empty state does to the job's sinks, in sentences.
+	Warnings []string
 }
 
 func (b0 RestartJobResponse_builder) Build() *RestartJobResponse {
@@ -6864,6 +6878,7 @@ func (b0 RestartJobResponse_builder) Build() *RestartJobResponse {
 	_, _ = b, x
 	x.xxx_hidden_Job = b.Job
 	x.xxx_hidden_Notes = b.Notes
+	x.xxx_hidden_Warnings = b.Warnings
 	return m0
 }
 
@@ -9212,10 +9227,11 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
 	"\x04from\x18\x03 \x01(\tR\x04from\x12\x14\n" +
 	"\x05empty\x18\x04 \x01(\bR\x05empty\x12!\n" +
-	"\fno_savepoint\x18\x05 \x01(\bR\vnoSavepoint\"V\n" +
+	"\fno_savepoint\x18\x05 \x01(\bR\vnoSavepoint\"r\n" +
 	"\x12RestartJobResponse\x12*\n" +
 	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x12\x14\n" +
-	"\x05notes\x18\x02 \x03(\tR\x05notes\"\xb0\x01\n" +
+	"\x05notes\x18\x02 \x03(\tR\x05notes\x12\x1a\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\xb0\x01\n" +
 	"\x15AnswerDecisionRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +

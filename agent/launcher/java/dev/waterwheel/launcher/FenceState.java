@@ -45,6 +45,7 @@ public final class FenceState {
                 Map.entry("limits", limits),
                 Map.entry("repeating", fence.setup.repeating),
                 Map.entry("sinks", fence.setup.sinks),
+                Map.entry("outputs", fence.setup.outputs),
                 Map.entry("takenOver", fence.takenOver),
                 Map.entry("savedAs", Objects.toString(fence.savedAs, "")),
                 Map.entry("gates", fence.gateNanos.getCount()),

@@ -19,6 +19,11 @@ public interface SinkConnector extends Connector {
         return Optional.empty();
     }
 
+    /** Which table is this the end of? It is asked of each sink: a lake commits in operators before one that discards. */
+    default Optional<String> nameTable(StreamGraph graph, StreamNode end) {
+        return Optional.empty();
+    }
+
     /** What does it use alone? The answer is the prefix of its transactions, with a way to end those that earlier terms left. */
     default Optional<Transactions> findTransactions(Object sink) {
         return Optional.empty();

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.state.CheckpointListener;
 import org.apache.flink.api.connector.sink2.Sink;
@@ -39,6 +40,9 @@ public final class Sinks {
 
     /** The names of the sinks without transactions. */
     public final List<String> repeating = new ArrayList<>();
+
+    /** The names of all sinks but those that discard. */
+    public final List<String> names = new ArrayList<>();
 
     public final List<Transactions> transactions = new ArrayList<>();
 
@@ -98,7 +102,10 @@ public final class Sinks {
         if (node.getInEdges().isEmpty() || node.getOperatorFactory() instanceof CommitterOperatorFactory) {
             return; // a source, or a part of a sink that is judged by its writer
         }
-        if (isSink && code.getClass().getSimpleName().equals("DiscardingSink")) {
+        Optional<String> table = isSink ? ask(SINKS, connector -> connector.nameTable(graph, node)) : Optional.empty();
+        if (table.isPresent()) {
+            addLimit(UNKNOWN, table.get());
+        } else if (isSink && code.getClass().getSimpleName().equals("DiscardingSink")) {
             inputsOf(graph, node).forEach(input -> judgeLastOperator(input, node));
         } else if (isSink) {
             judgeSink(node);
@@ -127,7 +134,10 @@ public final class Sinks {
     private void judgeSink(StreamNode node) {
         if (commits(sinkOf(node))) {
             judgeCommits(node);
-        } else if (repeating.size() < MOST_NAMES) {
+            return;
+        }
+        addOnce(names, nameOf(node));
+        if (repeating.size() < MOST_NAMES) {
             repeating.add(nameOf(node));
         }
     }
@@ -140,6 +150,7 @@ public final class Sinks {
         Output output = ask(SINKS, connector -> connector.identifyOutput(graph, node))
                 .orElseGet(() -> Output.ofSink(node, "", null));
         destinations.put(output.writer, output.destination);
+        addOnce(names, output.name);
         ask(SINKS, connector -> connector.judgeFailover(graph, node))
                 .orElse(List.of(UNKNOWN))
                 .forEach(limit -> addLimit(limit, output.name));
@@ -147,6 +158,7 @@ public final class Sinks {
 
     private void addLimit(String limit, String sink) {
         addOnce(limits, limit);
+        addOnce(names, sink);
         if (limited.size() < MOST_NAMES) {
             addOnce(limited, Map.of("name", sink, "limit", limit));
         }

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /** What the fence must know of a job. It is part of the job's graph, so it outlives the JobManager. */
 public final class FenceSetup {
     private static final String KEY = "waterwheel.fence";
+    private static final String TABLES_OF_SQL = "waterwheel.outputs";
     private static final Pattern RUN = Pattern.compile(".*/t([0-9]{1,9})/r([0-9]{1,10})/checkpoints");
     public static final long FASTEST_BEAT = 2_000, SLOWEST_BEAT = 10_000;
     private static final Map<String, List<String>> CHECKED = new ConcurrentHashMap<>();
@@ -51,6 +52,9 @@ public final class FenceSetup {
 
     /** The sinks that cause some of the limits, as flink.SinkLimit. */
     public List<Map<String, String>> sinks = new ArrayList<>();
+
+    /** What it writes, as flink.Output. Only the runner of SQL knows more of a sink than its name. */
+    public List<Map<String, String>> outputs = new ArrayList<>();
 
     /** Of the transactions of its Kafka sinks. */
     public List<String> prefixes = new ArrayList<>();
@@ -82,6 +86,7 @@ public final class FenceSetup {
             setup.read(graph, config, directory);
             Connectors.ALL.forEach(connector -> connector.prepareForFence(graph));
             OldTransactions.expect(setup, setup.readSinks(graph, false), classes);
+            setup.readTables(config);
             setup.reprocessing = Reprocessing.harmIn(graph);
             setup.speed =
                     config.getString("waterwheel.speed", "") + " " + config.getString("waterwheel.speed.of-plan", "");
@@ -112,6 +117,7 @@ public final class FenceSetup {
         limits.addAll(judged.limits);
         sinks = judged.limited;
         repeating = judged.repeating;
+        judged.names.forEach(name -> outputs.add(Map.of("name", name)));
         prefixes = judged.prefixes();
         pooled = judged.transactions.stream().anyMatch(Transactions::arePooled);
         Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
@@ -120,6 +126,13 @@ public final class FenceSetup {
             commits.add(Digest.of(asRestored && node.getUserHash() != null ? node.getUserHash() : own, destination));
         });
         return judged.transactions;
+    }
+
+    private void readTables(Configuration config) throws IOException {
+        String tables = config.getString(TABLES_OF_SQL, "");
+        if (!tables.isEmpty()) {
+            outputs = Answer.JSON.readerForListOf(Map.class).readValue(tables);
+        }
     }
 
     /** The result is whether the job gets the {@link Backend}. */

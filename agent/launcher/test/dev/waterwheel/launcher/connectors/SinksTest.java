@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.waterwheel.internals.Renaming;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -138,6 +139,30 @@ class SinksTest {
                                 .build())));
     }
 
+    @Test
+    void aLakeIsNotKnownUnderTheNameOfItsTable() {
+        assertEquals(
+                "UnknownSink orders",
+                judgeJar(lines -> lines.transform("Global Committer : orders", Types.STRING, new Lake())
+                        .sinkTo(new PaimonDiscardingSink())
+                        .name("end")));
+        assertEquals(
+                "UnknownSink berg.shop.stock",
+                judgeJar(lines -> lines.transform("IcebergFilesCommitter", Types.STRING, new Lake())
+                        .sinkTo(new DiscardingSink<>())
+                        .name("own-IcebergSink berg.shop.stock")));
+    }
+
+    @Test
+    void anExactSinkIsNamedToo() {
+        StreamExecutionEnvironment env = environment();
+        DataStream<String> lines = env.fromData(List.of("a"));
+        lines.sinkTo(FileSink.<String>forBulkFormat(OUT, out -> null).build()).name("files");
+        lines.print().name("screen");
+
+        assertEquals(Set.of("files", "screen"), Set.copyOf(new Sinks(env.getStreamGraph(), 0).names));
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -209,6 +234,10 @@ class SinksTest {
         public SimpleVersionedSerializer<String> getCommittableSerializer() {
             return SimpleVersionedStringSerializer.INSTANCE;
         }
+    }
+
+    private static final class PaimonDiscardingSink extends DiscardingSink<String> {
+        private static final long serialVersionUID = 1L;
     }
 
     private static final class Lake extends AbstractStreamOperator<String>

@@ -44,6 +44,10 @@ public final class Questions {
 
     private Questions() {}
 
+    public static boolean isOfEdit(Configuration config) {
+        return config.getString(OF_EDIT, "").equals("true");
+    }
+
     /** Returns lines for the report, or throws the refusal. */
     public static List<String> ask(Configuration config, Session session, Matching matching, PlanStore store)
             throws IOException, InterruptedException {
@@ -51,7 +55,7 @@ public final class Questions {
         for (UsedTable table : all) {
             Connectors.of(table.options).checkPlugin(table.options);
         }
-        if (!config.getString(OF_EDIT, "").equals("true")) {
+        if (!isOfEdit(config)) {
             return List.of();
         }
         List<UsedTable> used =
@@ -69,7 +73,7 @@ public final class Questions {
      */
     public static void askBeforeStart(Configuration config, Session session, Matching matching)
             throws InterruptedException {
-        if (!config.getString(OF_EDIT, "").equals("true")) {
+        if (!isOfEdit(config)) {
             return;
         }
         List<UsedTable> used = matching.after.usedTables.stream()

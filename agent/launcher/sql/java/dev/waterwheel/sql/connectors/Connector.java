@@ -29,6 +29,15 @@ public interface Connector {
     /** Which plugin of Flink does it need? It throws if that is known to be missing. */
     default void checkPlugin(Map<String, String> options) throws IOException {}
 
+    /**
+     * Which options of its catalog would have no effect? It returns why the catalog must not be opened, or nothing if no reason is
+     * known. Unless the script is new, it refuses only what cannot have worked.
+     */
+    default String findCatalogFault(
+            Map<String, String> options, Map<String, String> ofFlink, ClassLoader classes, boolean isNewScript) {
+        return "";
+    }
+
     /** Which primary keys does it refuse? It returns why it refuses this table, or nothing if no reason is known. */
     default String findKeyFault(Map<String, String> options, boolean hasKey, boolean getsUpdates) {
         return "";

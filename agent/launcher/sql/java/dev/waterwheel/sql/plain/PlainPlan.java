@@ -44,7 +44,7 @@ public final class PlainPlan {
         saved.inserts.values().forEach(inserts -> inserts.reader = 0); // plain Flink plans all together
         saved.operators.forEach(operator -> operator.reader = 0);
         List<Statement> needed = script.stream().filter(PlainScript::isNeeded).collect(Collectors.toList());
-        Session session = new Session(options, needed, CatalogChanges.ranBefore());
+        Session session = new Session(options, needed, CatalogChanges.ofRunningJob());
         if (session.changes.unplannable()) {
             return refusal(PlainObstacle.Kind.CATALOG, List.copyOf(session.changes.pending));
         }
@@ -76,7 +76,7 @@ public final class PlainPlan {
             List<Statement> script, Configuration options, Plan saved, Snapshot snapshot) {
         Configuration apart = new Configuration(options);
         apart.setString(SHARED_READERS, "false");
-        Session session = new Session(apart, script, CatalogChanges.ranBefore());
+        Session session = new Session(apart, script, CatalogChanges.ofRunningJob());
         return new PlainOperators(saved, snapshot, session.plan(saved));
     }
 
@@ -89,7 +89,7 @@ public final class PlainPlan {
     /** A later USE, ALTER or DROP can give the names in an INSERT another meaning. */
     private static boolean plansTheSame(List<Statement> ordered, Configuration options, Plan written) {
         try {
-            Session session = new Session(options, ordered, CatalogChanges.ranBefore());
+            Session session = new Session(options, ordered, CatalogChanges.ofRunningJob());
             return essenceOf(session.plan(written)).equals(essenceOf(written));
         } catch (StatementException e) {
             return false;

@@ -40,6 +40,11 @@ public final class CatalogChanges {
     /** Null in a dry run. */
     private final Journal store;
 
+    /** No run has had this script, so a refusal stops nothing that works. */
+    private boolean isNewScript;
+
+    private boolean checksCatalogs = true;
+
     private final Map<String, Integer> occurrences = new HashMap<>();
 
     /** Saves the keys of the statements that have run. */
@@ -60,9 +65,22 @@ public final class CatalogChanges {
         return new CatalogChanges(done::contains, null);
     }
 
+    public static CatalogChanges dryRunOfNewScript(Set<String> done) {
+        CatalogChanges changes = dryRun(done);
+        changes.isNewScript = true;
+        return changes;
+    }
+
     /** A dry run of a script that has run already, without a record of that. */
     public static CatalogChanges ranBefore() {
         return new CatalogChanges(key -> true, null);
+    }
+
+    /** As {@link #ranBefore}, for a job that runs in this Flink. Its catalogs open, though the session lacks Flink's own options. */
+    public static CatalogChanges ofRunningJob() {
+        CatalogChanges changes = ranBefore();
+        changes.checksCatalogs = false;
+        return changes;
     }
 
     /** Whether the plan depends on a source that only the start creates or changes. */
@@ -81,6 +99,9 @@ public final class CatalogChanges {
             }
             skip(statement, key);
             return;
+        }
+        if (checksCatalogs) {
+            CatalogOptions.check(operation, tables, isNewScript);
         }
         run(statement, key, operation, tables, order);
     }

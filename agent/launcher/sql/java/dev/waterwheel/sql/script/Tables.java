@@ -8,6 +8,7 @@ import static dev.waterwheel.internals.PlannerMembers.TABLE_OF_SPEC;
 import dev.waterwheel.sql.connectors.Connectors;
 import dev.waterwheel.sql.connectors.OptionRole;
 import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.connectors.Writing;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -41,7 +42,9 @@ public final class Tables {
     }
 
     public static boolean keepsNoRows(ContextResolvedTable table) {
-        return Connectors.findSink(Connectors.nameIn(options(table))).keepsNoRows();
+        Map<String, String> options = options(table);
+        boolean hasKey = table.getResolvedSchema().getPrimaryKey().isPresent();
+        return Connectors.findSink(Connectors.nameIn(options)).judgeOlderStart(options, hasKey) == Writing.DISCARDS;
     }
 
     /** A digest for each topic, path and the like. */

@@ -77,7 +77,9 @@ public final class Submission {
         }
         Session kept = KeptPlan.take(script, planned -> Layout.following(before, snapshot, planned), config);
         boolean fits = kept != null && !consent.way.equals(Consent.REPLAY);
-        Session session = fits ? kept : new Session(config, script, CatalogChanges.dryRun(done));
+        boolean isNewScript = Questions.isOfEdit(config) && !before.wasMadeOf(script);
+        CatalogChanges dry = isNewScript ? CatalogChanges.dryRunOfNewScript(done) : CatalogChanges.dryRun(done);
+        Session session = fits ? kept : new Session(config, script, dry);
         if (!before.wasMadeOf(script)) {
             session.order.check(!start.snapshot.isEmpty() || compared != snapshot);
         }
@@ -111,6 +113,7 @@ public final class Submission {
         if (verdict != null && !verdict.accepted.isEmpty()) {
             leaveStateBehind(graph);
         }
+        Outputs.attach(session, graph);
         env.executeAsync(graph);
     }
 

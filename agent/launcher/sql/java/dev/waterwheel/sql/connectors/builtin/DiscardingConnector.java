@@ -4,6 +4,7 @@ import dev.waterwheel.sql.connectors.NamedConnector;
 import dev.waterwheel.sql.connectors.OptionRole;
 import dev.waterwheel.sql.connectors.SinkConnector;
 import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.connectors.Writing;
 import java.util.Map;
 
 /** The sinks that print or drop their rows. */
@@ -18,7 +19,7 @@ public final class DiscardingConnector extends NamedConnector implements SinkCon
     }
 
     @Override
-    public boolean keepsNoRows() {
-        return true;
+    public Writing judgeOlderStart(Map<String, String> options, boolean hasKey) {
+        return Writing.DISCARDS;
     }
 }

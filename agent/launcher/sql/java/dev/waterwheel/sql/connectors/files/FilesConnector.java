@@ -14,6 +14,7 @@ import dev.waterwheel.sql.connectors.SinkConnector;
 import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.connectors.WholeFiles;
+import dev.waterwheel.sql.connectors.Writing;
 import java.io.IOException;
 import java.util.Map;
 import org.apache.flink.runtime.checkpoint.OperatorState;
@@ -75,5 +76,10 @@ public final class FilesConnector extends NamedConnector implements SourceConnec
     @Override
     public Changes takeChanges(Map<String, String> options, boolean hasKey) {
         return Formats.nameIn(options).matches(Formats.APPENDING) ? Changes.INSERTS : null;
+    }
+
+    @Override
+    public Writing judgeOlderStart(Map<String, String> options, boolean hasKey) {
+        return Writing.APPENDS;
     }
 }

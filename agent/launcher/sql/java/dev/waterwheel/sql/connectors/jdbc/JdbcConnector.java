@@ -11,6 +11,7 @@ import dev.waterwheel.sql.connectors.Server;
 import dev.waterwheel.sql.connectors.SinkConnector;
 import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.connectors.Writing;
 import java.util.Map;
 
 /** Tables of a database, which are read once, looked up or written. */
@@ -55,5 +56,10 @@ public final class JdbcConnector extends NamedConnector implements SourceConnect
     @Override
     public Changes takeChanges(Map<String, String> options, boolean hasKey) {
         return hasKey ? Changes.UPSERTS : null;
+    }
+
+    @Override
+    public Writing judgeOlderStart(Map<String, String> options, boolean hasKey) {
+        return hasKey ? Writing.REPLACES : Writing.APPENDS;
     }
 }

@@ -10,6 +10,7 @@ import dev.waterwheel.sql.connectors.Beginning;
 import dev.waterwheel.sql.connectors.Changes;
 import dev.waterwheel.sql.connectors.Formats;
 import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.connectors.Writing;
 import java.util.Map;
 import java.util.Properties;
 
@@ -55,5 +56,10 @@ public final class KafkaConnector extends TopicConnector {
     @Override
     public Changes takeChanges(Map<String, String> options, boolean hasKey) {
         return Formats.nameIn(options).matches(Formats.APPENDING) ? Changes.INSERTS : null;
+    }
+
+    @Override
+    public Writing judgeOlderStart(Map<String, String> options, boolean hasKey) {
+        return Writing.APPENDS;
     }
 }

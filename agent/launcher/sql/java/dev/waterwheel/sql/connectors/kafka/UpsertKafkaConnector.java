@@ -1,6 +1,7 @@
 package dev.waterwheel.sql.connectors.kafka;
 
 import dev.waterwheel.sql.connectors.Changes;
+import dev.waterwheel.sql.connectors.Writing;
 import java.util.Map;
 
 /** Topics in which the newest record of a key is its row. */
@@ -24,5 +25,10 @@ public final class UpsertKafkaConnector extends TopicConnector {
     @Override
     public Changes takeChanges(Map<String, String> options, boolean hasKey) {
         return hasKey ? Changes.UPSERTS : null;
+    }
+
+    @Override
+    public Writing judgeOlderStart(Map<String, String> options, boolean hasKey) {
+        return Writing.REPLACES;
     }
 }

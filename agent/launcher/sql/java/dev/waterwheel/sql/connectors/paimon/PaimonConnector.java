@@ -8,6 +8,7 @@ import dev.waterwheel.sql.connectors.OptionRole;
 import dev.waterwheel.sql.connectors.SinkConnector;
 import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.connectors.Trait;
+import dev.waterwheel.sql.connectors.Writing;
 import java.util.Map;
 
 /** Tables of a lake in Paimon. */
@@ -33,5 +34,22 @@ public final class PaimonConnector extends NamedConnector implements SourceConne
     @Override
     public Changes giveChanges(boolean streamsByKey) {
         return streamsByKey ? Changes.UPSERTS : null;
+    }
+
+    /** Other engines merge a row with the earlier one of its key, and may count it twice. */
+    @Override
+    public Writing judgeOlderStart(Map<String, String> options, boolean hasKey) {
+        if (!hasKey) {
+            return Writing.APPENDS;
+        }
+        boolean keepsNewest =
+                options.getOrDefault("merge-engine", "deduplicate").equalsIgnoreCase("deduplicate");
+        return keepsNewest ? Writing.REPLACES : Writing.NOT_KNOWN;
+    }
+
+    @Override
+    public String findCatalogFault(
+            Map<String, String> options, Map<String, String> ofFlink, ClassLoader classes, boolean isNewScript) {
+        return S3Options.isReadByPaimon(options, classes) ? "" : S3Options.findFault(options, ofFlink, isNewScript);
     }
 }
