@@ -155,8 +155,9 @@ NODES := Nodes
 FLEET := Fleet
 STRICT := Strict
 BUCKET := Bucket
+COPIES := Copy
 MEMORY := FullCache
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|$(BUCKET)|FlinkVersion|Tutorials|Blind|ReplayOracle|Soak|FromLastRelease)'
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|$(BUCKET)|$(COPIES)|FlinkVersion|Tutorials|Blind|ReplayOracle|Soak|FromLastRelease)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
@@ -165,6 +166,8 @@ scenarios.host-status := -tags e2e -run '^Test($(STATUS))'
 scenarios.host-replicas := -tags e2e -run '^Test($(REPLICAS))'
 scenarios.host-fence := -tags e2e -run '^Test($(FENCE))'
 scenarios.host-bucket := -tags e2e -run '^Test($(BUCKET))'
+scenarios.host-copies := -tags e2e -run '^Test($(COPIES))'
+scenarios.host-blind-copies := -tags e2e -run '^TestBlindCopy$$' -timeout 4h -parallel 2 -rounds $(or $(COUNT),48)
 scenarios.host-tutorials := -tags e2e -run '^TestTutorials$$'
 scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h $(if $(COUNT),-rounds $(COUNT))
 scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.cases=$(or $(COUNT),1000) -Doracle.seed=$(or $(SEED),$$((16#$$(git rev-parse --short=8 HEAD)))) $(FLAGS)"
@@ -184,13 +187,13 @@ scenarios.kind-nodes := -tags e2e,kind -run '^Test($(NODES))'
 scenarios.kind-fleet := -tags e2e,kind -run '^Test($(FLEET))'
 scenarios.kind-strict := -tags e2e,kind -run '^Test($(STRICT)|ClusterCheck$$)' -strict
 scenarios.kind-memory := -tags e2e,kind -run '^Test($(MEMORY))' $(FLAGS)
-PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage logins versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-bucket host-tutorials host-blind host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-bucket kind-nodes kind-fleet kind-strict kind-memory
+PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage logins versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-bucket host-copies host-tutorials host-blind host-blind-copies host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-bucket kind-nodes kind-fleet kind-strict kind-memory
 PART ?= $(PARTS)
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-copies %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
 
 .PHONY: soak

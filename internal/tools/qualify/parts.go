@@ -42,6 +42,7 @@ var divisions = map[string]division{
 	"oracle":       {shards: 3, each: "COUNT=100"},
 	"host-blind":   {shards: 4, each: "COUNT=15"},
 	"host-replays": {shards: 4, each: "COUNT=250"},
+	"host-copies":  {shards: 2},
 	"versions":     {shards: 2},
 	"host-jobs":    {shards: 3},
 	"host-state":   {shards: 4},
@@ -50,6 +51,9 @@ var divisions = map[string]division{
 	"host-kafka":   {shards: 6},
 	"host-status":  {shards: 3},
 	"host-fence":   {shards: 3},
+
+	// A job meets eight events, and there are six kinds of sources.
+	"host-blind-copies": {shards: 4, each: "COUNT=16"},
 
 	// The clusters take five minutes, and so does a usual scenario: a shard has at most three.
 	"kind-jobs":    {shards: 6},
