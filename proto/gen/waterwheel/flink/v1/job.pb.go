@@ -5096,8 +5096,8 @@ type Finding_builder struct {
 	// SlowStep, Skew, StateGrows, NotWatched, RowsMayBeSkipped, SourceFiltersAll, FirstRead or SourceMayBeShared.
 	Kind string
 	// Of EventTimeStands: IdleTasks, SilentPartitions or SilentSource. Of RowsAreLate: FutureRow. Of RowsSkipped: Retention,
-	// ShorterTopic, NewTopic, Overtaken, SlotLost, SlotAhead or BinlogPurged. Of NotWatched: what stands in the way. Of
-	// SourceShared: the connector's option. Empty: not known.
+	// ShorterTopic, NewTopic, Overtaken, SlotLost, SlotAhead, SlotMoved, Truncated or BinlogPurged. Of NotWatched: what stands in
+	// the way. Of SourceShared: the connector's option. Empty: not known.
 	Cause string
 	// Since when this is so.
 	Since *timestamppb.Timestamp
