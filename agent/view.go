@@ -82,7 +82,7 @@ func (v *view) running() []figures.Running {
 		readsTable := slices.ContainsFunc(s.Findings, func(f flink.Finding) bool { return f.Kind == flink.FirstRead }) // also during a stop
 		if (hasTasks || readsTable) && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
 			out = append(out, figures.Running{
-				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales, Captures: s.Captures,
+				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales, Captures: new(s.Captures),
 				Version: &diagnose.Job{Generation: s.ObservedGeneration, Spec: j.runs, Sources: s.Sources},
 				Scaled:  s.State == flink.Running && j.order.Spec.Autoscale.Does() != flink.TuningOff,
 			})

@@ -13,13 +13,13 @@ type rowsRead struct {
 }
 
 func (s *Sampler) noteRowsRead(r Running, j *job, counted flink.Counted, load flink.Load) {
-	if len(r.Captures) == 0 {
+	if len(r.listCaptures()) == 0 {
 		return
 	}
 	read := map[string]rowsRead{}
 	for _, v := range counted.Vertices {
 		flows := slices.ContainsFunc(load.Vertices, func(l flink.VertexLoad) bool { return l.ID == v.ID && l.Rate > 0 })
-		if slices.Contains(r.Captures, v.ID) {
+		if slices.Contains(r.listCaptures(), v.ID) {
 			read[v.ID] = rowsRead{max(v.Records, 0), flows}
 		}
 	}

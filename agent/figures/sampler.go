@@ -31,7 +31,14 @@ type Running struct {
 	Rescales             int32 // restarts of its tasks that were no failures
 
 	Version  *diagnose.Job // that runs, without its Run; nil: not known
-	Captures []string      // see flink.Status
+	Captures *[]string     // see flink.Status; nil: none
+}
+
+func (r Running) listCaptures() []string {
+	if r.Captures == nil {
+		return nil
+	}
+	return *r.Captures
 }
 
 // Flink is what a JobManager tells of a job.
@@ -130,7 +137,7 @@ func (s *Sampler) measure(ctx context.Context, r Running, j *job) (flink.Figures
 		return f, flink.Load{}, errors.New("the JobManager has no newer metrics")
 	}
 	f.Restarts = j.meter.failures(f.Restarts, r.Rescales)
-	j.meter.captures = r.Captures
+	j.meter.captures = r.listCaptures()
 	f, load := j.meter.next(f, counted)
 	s.noteRowsRead(r, j, counted, load)
 	if j.steady++; len(load.Vertices) == 0 {
