@@ -79,9 +79,11 @@ func (c *blindCopy) restart(t *testing.T) { c.env.Run(t, "restart", c.Name, "--w
 func (c *blindCopy) suspend(t *testing.T) {
 	c.Suspend(t)
 	c.checkNothingIsLeft(t)
-	c.Resume(t)
+	c.Spec.State = "running"
+	c.env.RunWith(t, c.Manifest(), "apply", "-f", "-", "--wait", timeout)
 }
 
+// rescale gives no second task to a job with the default source of PostgreSQL, which has only one.
 func (c *blindCopy) rescale(t *testing.T) {
 	c.Spec.Parallelism = 2
 	c.env.RunWith(t, c.Manifest(), "apply", "-f", "-", "--wait", timeout)
@@ -100,7 +102,9 @@ func (c *blindCopy) otherCluster() string {
 func (c *blindCopy) move(t *testing.T) {
 	c.Spec.Cluster = c.otherCluster()
 	applyAfterPartition(t, c.env, c.Job)
-	waitMoved(t, c.Job, c.Spec.Cluster)
+	c.Wait(t, "moved", func(o framework.Object) bool {
+		return o.Ready() && o.Status.Cluster == c.Spec.Cluster && o.Status.Move.Phase == "Moved"
+	})
 }
 
 // failOver leaves the old run alive, so the next one finds its slot or its server id in use.
