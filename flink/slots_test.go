@@ -59,8 +59,8 @@ func TestSlotsArePairedOneToOneByName(t *testing.T) {
 
 func TestARestIsAcknowledgedOnceAndLastsThroughAMove(t *testing.T) {
 	kept := flink.Status{Term: 1, State: flink.Running, Slots: slotsNamed("a"), SlotsKnown: true}
-	sees := func(term int32, state flink.JobState, minute time.Duration) {
-		kept = flink.Status{Term: term, State: state, AsOf: slotsBegin.Add(minute * time.Minute)}.Inheriting(kept)
+	sees := func(term int32, state flink.JobState, minute int) {
+		kept = flink.Status{Term: term, State: state, AsOf: slotsBegin.Add(time.Duration(minute) * time.Minute)}.Inheriting(kept)
 	}
 	sees(1, flink.Suspended, 0)
 	sees(2, flink.Pending, 1)
