@@ -15,7 +15,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/auth"
-	"github.com/waterwheel-io/waterwheel/hub/internal/claims"
+	"github.com/waterwheel-io/waterwheel/hub/claims"
 	"github.com/waterwheel-io/waterwheel/hub/internal/expiry"
 	"github.com/waterwheel-io/waterwheel/hub/jars"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"

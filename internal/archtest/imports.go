@@ -25,7 +25,7 @@ const messages = module + "/proto/gen"
 var knowers = map[string][]string{
 	messages: {
 		"proto/gen", "internal/wire", "internal/cli", "internal/summary", "internal/choose", "proto/client", "internal/controller",
-		"hub/session", "hub/admin", "hub/ca", "hub/jars", "hub/internal/claims", "agent/session", "agent/enrol", "agent/inspect",
+		"hub/session", "hub/admin", "hub/ca", "hub/jars", "hub/claims", "agent/session", "agent/enrol", "agent/inspect",
 	},
 	"go.etcd.io/bbolt":              {"hub/store", "agent/disk"},
 	"github.com/hashicorp/go-memdb": {"hub/store"},
