@@ -80,7 +80,8 @@ func (v *view) running() []figures.Running {
 		s := j.status
 		hasTasks := s.State == flink.Running || s.State == flink.Upgrading || s.State == flink.Failing
 		readsTable := slices.ContainsFunc(s.Findings, func(f flink.Finding) bool { return f.Kind == flink.FirstRead }) // also during a stop
-		if (hasTasks || readsTable) && s.Links.FlinkUI != "" && s.Flink.JobID != "" {
+		canBeAsked := s.Links.FlinkUI != "" && s.Flink.JobID != ""
+		if canBeAsked && (hasTasks || readsTable) {
 			out = append(out, figures.Running{
 				UID: j.order.UID, JobID: s.Flink.JobID, Endpoint: s.Links.FlinkUI, Term: s.Term, Rescales: j.rescales, Captures: new(s.Captures),
 				Version: &diagnose.Job{Generation: s.ObservedGeneration, Spec: j.runs, Sources: s.Sources},

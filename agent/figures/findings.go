@@ -71,7 +71,10 @@ func (s *Sampler) topicEnds(ctx context.Context, r Running, load flink.Load) map
 	from, can := s.flink.(interface {
 		TopicEnds(ctx context.Context, endpoint, jobID string) (map[string]float64, error)
 	})
-	countMayBeOld := func(v flink.VertexLoad) bool { return v.LagAtLeast() || v.Source && v.Saturated && v.Lag >= 0 }
+	countMayBeOld := func(v flink.VertexLoad) bool {
+		isBusyAndCounts := v.Source && v.Saturated && v.Lag >= 0
+		return v.LagAtLeast() || isBusyAndCounts
+	}
 	if !can || !slices.ContainsFunc(load.Vertices, countMayBeOld) {
 		return nil
 	}

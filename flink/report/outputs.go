@@ -35,7 +35,7 @@ var setbackEffects = map[Setback]map[flink.Writing]string{
 	},
 }
 
-const unknownEffect = "Not known what this start does to %s: rows can be there twice, and deleted rows can stay."
+const unknownEffect = "It is not known what this start does to %s: rows can be there twice, and deleted rows can stay."
 
 // DescribeSetback says what a start does to each output of the job's last run, and how to get exact tables.
 // It returns nothing if no output keeps rows.

@@ -36,7 +36,7 @@ func TestAStartFromAnOlderOrEmptyStateNamesEachSink(t *testing.T) {
 	edit := func(j *preview.Job, want flink.Spec) []string {
 		return preview.Edit{Job: j, Want: want, Cluster: eu}.Outcome(preview.Check{}).Warnings
 	}
-	always := []string{"Not known what this start does to own:", "restart the job with --empty"}
+	always := []string{"It is not known what this start does to own:", "restart the job with --empty"}
 	empty := slices.Concat(always, []string{"Rows twice in log: the rows of earlier runs", "Deleted rows stay in db.shop.orders:"})
 	older := slices.Concat(always, []string{"Rows twice in log: the rows since", "Older values in db.shop.orders ", "roll the table back"})
 	partly := slices.Concat(always, []string{"Rows twice in log, if a source", "Deleted rows can stay in db.shop.orders:"})
