@@ -1,7 +1,6 @@
 package flinkrest
 
 import (
-	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -231,39 +230,6 @@ func (a metricsAnswer) count(id string) int32 {
 		}
 	}
 	return 0
-}
-
-type exceptionsAnswer struct {
-	Root    string `json:"root-exception"` // 1.20 only; the one place where it shows failures of a restore
-	RootAt  int64  `json:"timestamp"`
-	History struct {
-		Entries []struct {
-			Name  string `json:"exceptionName"`
-			Stack string `json:"stacktrace"`
-			Task  string `json:"taskName"`
-			At    int64  `json:"timestamp"`
-		} `json:"entries"`
-	} `json:"exceptionHistory"`
-}
-
-// newest is the newest exception, nil when there is none.
-func (a exceptionsAnswer) newest(vertices verticesAnswer) *flink.Cause {
-	var best *flink.Cause
-	for _, e := range a.History.Entries {
-		at := millis(e.At)
-		if best != nil && !at.After(best.At) {
-			continue
-		}
-		c := cause(e.Name, e.Stack, cmp.Or(e.Task, vertices.suspect(e.Stack)))
-		c.At = at
-		best = &c
-	}
-	if best == nil && a.Root != "" {
-		c := cause("", a.Root, "")
-		c.At = millis(a.RootAt)
-		best = &c
-	}
-	return best
 }
 
 type failureAnswer struct {

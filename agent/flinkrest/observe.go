@@ -146,8 +146,8 @@ func (c *Client) details(ctx context.Context, endpoint string, job *flink.JobObs
 		}
 	}
 	var exceptions exceptionsAnswer
-	if wantsExceptions(*job) && ask("/exceptions?maxExceptions=1", &exceptions) {
-		job.Cause = exceptions.newest(vertices)
+	if wantsExceptions(*job) && ask(exceptionsPath, &exceptions) {
+		exceptions.tell(job, vertices)
 	}
 	return first
 }

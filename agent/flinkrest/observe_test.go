@@ -502,7 +502,7 @@ func TestAHealthyJobCostsNoCallForExceptions(t *testing.T) {
 	w := newWorld(t, "2.3.0").recorded("overview").recorded("jobs-overview-running").recorded("job-running").recorded("checkpoints-completed").
 		says("GET /jobs/ID/metrics?get=numRestarts", 200, `[{"id":"numRestarts","value":"0"}]`)
 	client().Observe(t.Context(), w.URL, flink.RESTQuery{JobID: job1})
-	if n := w.count("GET /jobs/ID/exceptions?maxExceptions=1") + w.count("GET /jobs/ID/execution-result"); n != 0 {
+	if n := w.count("GET /jobs/ID/exceptions?maxExceptions=8") + w.count("GET /jobs/ID/execution-result"); n != 0 {
 		t.Errorf("%d calls", n)
 	}
 	if len(w.asked) != 7 {

@@ -94,7 +94,7 @@ func (w *world) recorded(name string, as ...string) *world {
 	}
 	key := anyID.ReplaceAllString(f.Request, "ID")
 	if strings.Contains(key, "/exceptions") {
-		key = "GET /jobs/ID/exceptions?maxExceptions=1"
+		key = "GET /jobs/ID/exceptions?maxExceptions=8"
 	}
 	if strings.Contains(key, "/metrics?") {
 		key = "GET /jobs/ID/metrics?get=numRestarts"
