@@ -71,6 +71,9 @@ const (
 	CauseNewTopic     = "NewTopic"     // a topic was deleted and created again
 )
 
+// CauseTableTruncated is CauseTruncated for a source that knows the table, which is then the Origin.
+const CauseTableTruncated = "TableTruncated"
+
 // CauseTotals is a cause of SlowStep: the step keeps totals of GROUP BY, and spec.maxDelay would let it work in batches.
 const CauseTotals = "Totals"
 

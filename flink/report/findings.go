@@ -70,7 +70,7 @@ func meaning(f flink.Finding) string {
 	case f.Cause == flink.CauseUnpublished:
 		return "Changes were skipped while a table was outside its publication"
 	}
-	if f.Cause == flink.CauseTruncated {
+	if f.Cause == flink.CauseTruncated || f.Cause == flink.CauseTableTruncated {
 		return "A table was emptied, and its copy was not"
 	}
 	return meaningOf[f.Kind]

@@ -22,6 +22,8 @@ func gapOf(f flink.Finding) string {
 		flink.CauseNewTopic:     fmt.Sprintf("topic %s had been deleted and created again. The source kept its offsets in the old topic, which can skip the first records of the new one", f.Origin),
 		flink.CauseUnpublished:  fmt.Sprintf("table %s was in its publication again. PostgreSQL does not send its changes from the time before", f.Origin),
 
+		flink.CauseTableTruncated: fmt.Sprintf("a TRUNCATE had emptied table %s. The sinks keep the old rows, unless the job applies that statement itself", f.Origin),
+
 		flink.CauseFewOffsets:  fmt.Sprintf("Kafka had deleted %.0f unread offsets of topic %s. So few can be markers of transactions, which hold no row", f.Count, f.Origin),
 		flink.CauseSlotUnused:  fmt.Sprintf("replication slot %s was ahead by %s and had no statistics. After a crash of PostgreSQL that is harmless. If the slot was created again, changes are missing", f.Origin, log),
 		flink.CauseOtherServer: "MySQL had deleted transactions of a server that the saved position does not name. That is harmless if they are older than the job",

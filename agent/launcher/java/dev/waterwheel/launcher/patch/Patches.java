@@ -45,6 +45,10 @@ public final class Patches implements AutoCloseable {
         return findJarWith(type + ".class").isPresent();
     }
 
+    public boolean isCorrected(String type) {
+        return corrected.containsKey(type + ".class");
+    }
+
     /** Returns false, and changes nothing, if a part of the correction does not fit. Takes the fault that would then remain. */
     public boolean correct(String fault, Consumer<Patch> correction) {
         try {

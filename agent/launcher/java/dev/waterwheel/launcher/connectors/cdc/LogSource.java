@@ -56,6 +56,7 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
     /** Null: Flink has not restored the job yet. */
     private volatile ClassLoader jobClasses;
 
+    private volatile String toldTruncate;
     private long nextLook = System.nanoTime();
 
     /** Takes a part that {@link #reads} the database, and the fields that only its kind has, each with its name in the settings. */
@@ -168,7 +169,15 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
     }
 
     /** Tells what the source has noted in its own offset, which is empty during the first read. */
-    protected void noteOffset(String offset) {}
+    protected abstract void noteOffset(String offset);
+
+    /** Tells each TRUNCATE once, so that it does not hide a later gap. The address is empty if there was none. */
+    protected final void tellTruncate(String cause, String origin, String address) {
+        if (!address.isEmpty() && !address.equals(toldTruncate)) {
+            toldTruncate = address;
+            tellGap(cause, origin, address, 0, 0);
+        }
+    }
 
     private void lookOnce() {
         try (Connection database = connect(jobClasses)) {

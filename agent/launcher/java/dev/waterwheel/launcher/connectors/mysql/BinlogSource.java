@@ -7,6 +7,7 @@ import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.cdc.FirstRead;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
 import dev.waterwheel.launcher.connectors.cdc.TableFilter;
+import dev.waterwheel.launcher.connectors.mysql.hooks.BinlogPosition;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -49,6 +50,7 @@ final class BinlogSource extends LogSource {
     /** With ids of transactions, a missing file proves nothing: another server has other names. */
     @Override
     protected void askLog(Connection database, String offset, boolean isFirst) throws SQLException {
+        noteOffset(offset);
         String file = valueOf("file", offset);
         String transactions = valueOf("gtids", offset).replace("\\n", "");
         boolean isThere;
@@ -72,7 +74,15 @@ final class BinlogSource extends LogSource {
 
     @Override
     public boolean isWatched() {
-        return isStarting();
+        return true;
+    }
+
+    @Override
+    protected void noteOffset(String offset) {
+        tellTruncate(
+                "TableTruncated",
+                valueOf(BinlogPosition.TRUNCATED, offset),
+                valueOf(BinlogPosition.TRUNCATED_AT, offset));
     }
 
     @Override

@@ -5,12 +5,18 @@ import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.WatchedJob;
 import dev.waterwheel.launcher.connectors.cdc.ChangeCapture;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
+import dev.waterwheel.launcher.patch.Patches;
 import java.util.Optional;
 
 public final class MySqlConnector extends ChangeCapture {
     @Override
     public Optional<Claim> findClaim(Object part) {
         return LogSource.reads(part, "MySql") ? new BinlogSource(part).claim() : Optional.empty();
+    }
+
+    @Override
+    public void correctClasses(Patches classes) {
+        Corrections.apply(classes);
     }
 
     @Override

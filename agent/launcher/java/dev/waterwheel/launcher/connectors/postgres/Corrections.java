@@ -3,9 +3,9 @@ package dev.waterwheel.launcher.connectors.postgres;
 import static dev.waterwheel.launcher.patch.Code.call;
 import static dev.waterwheel.launcher.patch.Code.evaluate;
 
+import dev.waterwheel.launcher.connectors.cdc.EngineCorrections;
+import dev.waterwheel.launcher.connectors.cdc.hooks.Connections;
 import dev.waterwheel.launcher.connectors.postgres.hooks.Chunks;
-import dev.waterwheel.launcher.connectors.postgres.hooks.Connections;
-import dev.waterwheel.launcher.connectors.postgres.hooks.Engine;
 import dev.waterwheel.launcher.connectors.postgres.hooks.FirstRead;
 import dev.waterwheel.launcher.connectors.postgres.hooks.Streaming;
 import dev.waterwheel.launcher.connectors.postgres.hooks.TableNames;
@@ -24,8 +24,6 @@ final class Corrections {
     private static final String DRIVER = "org/postgresql/core/v3/replication/V3PGReplicationStream";
 
     private static final String CDC = "org/apache/flink/cdc/";
-    private static final String FUNCTION = CDC + "debezium/DebeziumSourceFunction";
-    private static final String FETCHER = CDC + "debezium/internal/DebeziumChangeFetcher";
     private static final String BASE = CDC + "connectors/base/";
     private static final String STREAM_FETCHER = BASE + "source/reader/external/IncrementalSourceStreamFetcher";
     private static final String SOURCE = CDC + "connectors/postgres/source/";
@@ -44,7 +42,7 @@ final class Corrections {
                 "a failure just after the first read in chunks can lose changes", Corrections::correctConfirmation);
         classes.correct("each decoder but pgoutput can lose all changes", Corrections::correctTableNames);
         classes.correct("a first read that begins again can repeat changes", Corrections::correctFirstRead);
-        classes.correct("the default source stops late, and repeats changes then", Corrections::correctEngine);
+        EngineCorrections.apply(classes);
         classes.correct("the incremental source stops late, and leaves connections", Corrections::correctEnd);
     }
 
@@ -131,31 +129,6 @@ final class Corrections {
                                 "this.jdbcConnection.connection()"));
         patch.in(REPLICATION, "createReplicationSlot").replaceCall("execute", call(FirstRead.class, "createSlot"));
         patch.in(REPLICATION, "initConnection").atEntry(call(FirstRead.class, "dropSlot", "this.pgConnection()"));
-    }
-
-    private static void correctEngine(Patch patch) {
-        patch.in(FUNCTION, "open").atReturn(call(Engine.class, "open", "this.handover", "this.properties"));
-        patch.in(FUNCTION, "run").atEntry(call(Engine.class, "run", "this.handover"));
-        patch.in(FUNCTION, "shutdownEngine").atEntry(call(Engine.class, "stop", "this.handover"));
-        patch.in(FUNCTION, "close").atReturn(call(Engine.class, "close", "this.handover"));
-        patch.in(FUNCTION, "snapshotState")
-                .afterCall("hasError", call(Engine.class, "hasFailed", "result", "this.handover"));
-        patch.in(FETCHER, "handleBatch").afterCall("hasNext", call(Engine.class, "takesRecord", "result"));
-        patch.in(FETCHER, "handleBatch")
-                .setAfterCall(
-                        "setSourceOffset",
-                        "isInDbSnapshotPhase",
-                        call(
-                                FirstRead.class,
-                                "goesOn",
-                                "this.isInDbSnapshotPhase",
-                                "this.debeziumOffset.sourceOffset"));
-        patch.in(DEBEZIUM + "pipeline/ChangeEventSourceCoordinator", "stop")
-                .replaceCall("awaitTermination", call(Engine.class, "endThread"));
-        patch.in(DEBEZIUM + "metrics/Metrics", "register")
-                .replaceCall("registerMBean", call(Engine.class, "registerMetrics"));
-        patch.in(DEBEZIUM + "jdbc/JdbcConnection", "connection")
-                .afterCall("connect", call(Connections.class, "noteOpened", "result"));
     }
 
     private static void correctEnd(Patch patch) {

@@ -35,7 +35,6 @@ final class SlotSource extends LogSource {
 
     private final String slotName;
     private final DatabaseWatch watch;
-    private volatile String toldTruncate;
 
     SlotSource(Object part) {
         super(part, Map.of(DATABASE_NAME, DATABASE + "dbname", SLOT_NAME, SLOT, PLUGIN_NAME, "plugin.name"), "lsn");
@@ -118,14 +117,9 @@ final class SlotSource extends LogSource {
         }
     }
 
-    /** Tells each TRUNCATE once, so that it does not hide a later gap. */
     @Override
     protected void noteOffset(String offset) {
-        String truncate = valueOf(LogPosition.TRUNCATE, offset);
-        if (!truncate.isEmpty() && !truncate.equals(toldTruncate)) {
-            toldTruncate = truncate;
-            tellGap("Truncated", slotName, truncate, 0, 0);
-        }
+        tellTruncate("Truncated", slotName, valueOf(LogPosition.TRUNCATE, offset));
     }
 
     private boolean isUnused(Connection database) throws SQLException {

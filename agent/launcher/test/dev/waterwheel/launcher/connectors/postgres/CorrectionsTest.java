@@ -1,12 +1,10 @@
 package dev.waterwheel.launcher.connectors.postgres;
 
+import static dev.waterwheel.launcher.connectors.cdc.CopyJob.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.waterwheel.internals.Classes;
-import dev.waterwheel.launcher.jars.Derived;
-import java.net.URL;
-import java.net.URLClassLoader;
+import dev.waterwheel.launcher.connectors.cdc.CopyJob;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -20,14 +18,11 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.minicluster.MiniCluster;
-import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,15 +55,8 @@ class CorrectionsTest {
 
     @BeforeAll
     static void startFlink() throws Exception {
-        driver = (Driver) Classes.instantiate(
-                "org.postgresql.Driver",
-                new URLClassLoader(Derived.urls(CopyJob.JARS).toArray(URL[]::new)));
-        flink = new MiniCluster(new MiniClusterConfiguration.Builder()
-                .setConfiguration(Configuration.fromMap(
-                        Map.of("rest.address", "127.0.0.1", "rest.bind-address", "127.0.0.1", "rest.bind-port", "0")))
-                .setNumSlotsPerTaskManager(2)
-                .build());
-        flink.start();
+        driver = CopyJob.loadDriver("org.postgresql.Driver");
+        flink = CopyJob.startFlink();
     }
 
     @AfterAll
@@ -332,15 +320,6 @@ class CorrectionsTest {
             left.addAll(query("SELECT application_name || ': ' || state || ': ' || left(query, 80) " + OTHERS));
             return left.isEmpty();
         });
-    }
-
-    /** Takes what a failure shows. */
-    static void await(Object what, Callable<Boolean> isThere) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!isThere.call()) {
-            assertTrue(System.nanoTime() < deadline, () -> String.format("Waited in vain: %.1000s", what));
-            Thread.sleep(300);
-        }
     }
 
     private static Connection connect() throws SQLException {

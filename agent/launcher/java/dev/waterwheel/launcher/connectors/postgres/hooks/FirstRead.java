@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher.connectors.postgres.hooks;
 
+import dev.waterwheel.launcher.connectors.cdc.hooks.Connections;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -70,10 +71,5 @@ public final class FirstRead {
                 statement.execute("DROP_REPLICATION_SLOT " + temporary);
             }
         }
-    }
-
-    /** Takes the offset of a heartbeat. Without a row nothing else ends the first read, and no checkpoint can begin during it. */
-    public static boolean goesOn(boolean wasReading, Map<String, ?> offset) {
-        return wasReading && (offset.containsKey("snapshot") || !offset.containsKey(LogPosition.CHANGE));
     }
 }

@@ -1,4 +1,4 @@
-package dev.waterwheel.launcher.connectors.postgres.hooks;
+package dev.waterwheel.launcher.connectors.cdc.hooks;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -8,6 +8,7 @@ import java.util.Properties;
 import java.util.WeakHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import javax.management.InstanceAlreadyExistsException;
 import javax.management.JMException;
@@ -15,7 +16,7 @@ import javax.management.MBeanServer;
 import javax.management.ObjectInstance;
 import javax.management.ObjectName;
 
-/** One run of Debezium's engine, which is the default source. The engines of other databases stay as they are. */
+/** One run of Debezium's engine, which is the source without chunks. Only those for PostgreSQL and MySQL are changed. */
 public final class Engine {
     private static final long STOP_TAKES_SECONDS = 6;
 
@@ -35,13 +36,24 @@ public final class Engine {
     }
 
     public static void open(Object handover, Properties settings) {
-        if (settings.getProperty("connector.class", "").contains("Postgres")) {
+        if (settings.getProperty("connector.class", "").matches(".*(Postgres|MySql).*")) {
             ALL.put(handover, new Engine());
         }
     }
 
     public static void run(Object handover) {
         CURRENT.set(ALL.get(handover));
+    }
+
+    /** A stop that comes before the engine's start is no failure. */
+    public static void start(ExecutorService thread, Runnable engine) {
+        try {
+            thread.execute(engine);
+        } catch (RejectedExecutionException e) {
+            if (!isCurrentStopped()) {
+                throw e;
+            }
+        }
     }
 
     /** The source waits for its engine next. So the engine must not wait for the source, nor long for the database. */
@@ -79,8 +91,17 @@ public final class Engine {
 
     /** A stopped source takes no further record. */
     public static boolean takesRecord(boolean hasOne) {
+        return hasOne && !isCurrentStopped();
+    }
+
+    public static boolean isCurrentStopped() {
         Engine engine = CURRENT.get();
-        return hasOne && (engine == null || !engine.isStopped);
+        return engine != null && engine.isStopped;
+    }
+
+    /** Takes the offset of a heartbeat. Without a row nothing else ends the first read, and no checkpoint can begin during it. */
+    public static boolean readsTables(boolean wasReading, Map<String, ?> offset) {
+        return wasReading && (offset.containsKey("snapshot") || CURRENT.get() == null);
     }
 
     /** A stop is no failure. If it counted as one, its savepoint would have the position of the checkpoint before. */
@@ -88,6 +109,9 @@ public final class Engine {
         Engine engine = ALL.get(handover);
         return handoverIsClosed && (engine == null || !engine.isStopped);
     }
+
+    /** The savepoint of a stop needs the definitions of MySQL's tables after the engine has ended. They go with the job's classes. */
+    public static void keepHistory(String engine) {}
 
     public static boolean endThread(ExecutorService reader, long patience, TimeUnit unit) throws InterruptedException {
         return CURRENT.get() == null

@@ -1,4 +1,4 @@
-package dev.waterwheel.launcher.connectors.postgres.hooks;
+package dev.waterwheel.launcher.connectors.cdc.hooks;
 
 import java.sql.Connection;
 import java.sql.Statement;

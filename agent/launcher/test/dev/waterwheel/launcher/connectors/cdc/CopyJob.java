@@ -1,16 +1,22 @@
-package dev.waterwheel.launcher.connectors.postgres;
+package dev.waterwheel.launcher.connectors.cdc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.internals.Classes;
+import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.jars.Derived;
 import dev.waterwheel.launcher.patch.Patches;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.sql.Driver;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -28,6 +34,7 @@ import org.apache.flink.runtime.executiongraph.AccessExecutionGraph;
 import org.apache.flink.runtime.jobgraph.JobGraph;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.runtime.minicluster.MiniCluster;
+import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.apache.flink.runtime.state.FunctionInitializationContext;
 import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
@@ -40,16 +47,19 @@ import org.apache.flink.types.RowKind;
 import org.apache.flink.util.TemporaryClassLoaderContext;
 
 /** A job that counts the rows of tables in its state, so that a change that is lost or repeated shows. It saves only on request. */
-final class CopyJob {
-    static final List<Path> JARS = Stream.of(
-                    System.getProperty("postgres.jars", "").split(","))
+public final class CopyJob {
+    public static final List<Path> JARS = Stream.of(
+                    System.getProperty("connector.jars", "").split(","))
             .map(Path::of)
             .collect(Collectors.toList());
 
     /** How often the running job has each row, by table. */
     private static final Map<String, Map<String, Integer>> COPIES = new ConcurrentHashMap<>();
 
-    static volatile long nanosForARow;
+    public static volatile long nanosForARow;
+
+    /** How many different rows the last snapshot of a table has. */
+    public static volatile int savedRows;
 
     private final MiniCluster flink;
     private final Path directory;
@@ -57,25 +67,49 @@ final class CopyJob {
     private JobID id;
 
     /** That the next start takes; null: none. */
-    String snapshot;
+    public String snapshot;
 
-    /** False: the job runs as with Waterwheel 1.0. */
-    boolean isCorrected = true;
+    /** False: the job runs as with Waterwheel 1.0. The property shows which tests fail then. */
+    public boolean isCorrected = !Boolean.getBoolean("uncorrected");
 
     /** Of the sources. With 1 they are chained to their counters, so no rows wait in the network. */
-    int parallelism = 2;
+    public int parallelism = 2;
 
-    CopyJob(MiniCluster flink, Path directory, Map<String, String> optionsOfTables) {
+    public CopyJob(MiniCluster flink, Path directory, Map<String, String> optionsOfTables) {
         this.flink = flink;
         this.directory = directory;
         this.optionsOfTables = new TreeMap<>(optionsOfTables);
     }
 
-    static Map<String, Integer> readCopy(String table) {
+    public static MiniCluster startFlink() throws Exception {
+        MiniCluster flink = new MiniCluster(new MiniClusterConfiguration.Builder()
+                .setConfiguration(Configuration.fromMap(
+                        Map.of("rest.address", "127.0.0.1", "rest.bind-address", "127.0.0.1", "rest.bind-port", "0")))
+                .setNumSlotsPerTaskManager(2)
+                .build());
+        flink.start();
+        return flink;
+    }
+
+    public static Driver loadDriver(String name) throws Exception {
+        return (Driver)
+                Classes.instantiate(name, new URLClassLoader(Derived.urls(JARS).toArray(URL[]::new)));
+    }
+
+    /** Takes what a failure shows. */
+    public static void await(Object what, Callable<Boolean> isThere) throws Exception {
+        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
+        while (!isThere.call()) {
+            assertTrue(System.nanoTime() < deadline, () -> String.format("Waited in vain: %.1000s", what));
+            Thread.sleep(300);
+        }
+    }
+
+    public static Map<String, Integer> readCopy(String table) {
         return new TreeMap<>(COPIES.getOrDefault(table, Map.of()));
     }
 
-    void start() throws Exception {
+    public void start() throws Exception {
         List<URL> classPath = Derived.urls(listJars());
         try (URLClassLoader classes = new URLClassLoader(
                         classPath.toArray(URL[]::new), getClass().getClassLoader());
@@ -87,14 +121,14 @@ final class CopyJob {
             }
             id = flink.submitJob(graph).get().getJobID();
         }
-        CorrectionsTest.await("the start", this::runs);
+        await("the start", this::runs);
     }
 
     private List<Path> listJars() throws Exception {
         List<Path> jars = new ArrayList<>(JARS);
         if (isCorrected) {
             try (Patches patches = new Patches(JARS)) {
-                new PostgresConnector().correctClasses(patches);
+                Connectors.ALL.forEach(connector -> connector.correctClasses(patches));
                 assertEquals(List.of(), patches.listOmitted());
                 jars.addAll(0, patches.writeLibraries(JARS.get(0)));
             }
@@ -124,7 +158,7 @@ final class CopyJob {
         return env.getStreamGraph().getJobGraph(classes, new JobID());
     }
 
-    boolean runs() throws Exception {
+    public boolean runs() throws Exception {
         AccessExecutionGraph job = flink.getExecutionGraph(id).get();
         if (job.getState() == JobStatus.FAILED) {
             throw new AssertionError(job.getFailureInfo().getExceptionAsString());
@@ -134,17 +168,17 @@ final class CopyJob {
         return !tasks.isEmpty() && tasks.stream().allMatch(ExecutionState.RUNNING::equals);
     }
 
-    void checkpoint() throws Exception {
+    public void checkpoint() throws Exception {
         snapshot = flink.triggerCheckpoint(id).get(1, TimeUnit.MINUTES);
     }
 
-    void stop() throws Exception {
+    public void stop() throws Exception {
         snapshot = flink.stopWithSavepoint(id, directory.toUri().toString(), false, SavepointFormatType.CANONICAL)
                 .get(1, TimeUnit.MINUTES);
         flink.requestJobResult(id).get(1, TimeUnit.MINUTES);
     }
 
-    void cancel() throws Exception {
+    public void cancel() throws Exception {
         if (id != null && !flink.getJobStatus(id).get().isTerminalState()) {
             flink.cancelJob(id).get();
             flink.requestJobResult(id).get(1, TimeUnit.MINUTES);
@@ -174,6 +208,7 @@ final class CopyJob {
 
         @Override
         public void snapshotState(FunctionSnapshotContext context) throws Exception {
+            savedRows = copy.size();
             state.update(copy.entrySet().stream().map(Object::toString).collect(Collectors.toList()));
         }
 
