@@ -157,7 +157,7 @@ STRICT := Strict
 BUCKET := Bucket
 COPIES := Copy
 MEMORY := FullCache
-scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|$(BUCKET)|$(COPIES)|FlinkVersion|Tutorials|Blind|ReplayOracle|Soak|FromLastRelease)'
+scenarios.host-jobs := -tags e2e -skip '^Test($(FAULTS)|$(STATE)|$(TUNING)|$(KAFKA)|$(STATUS)|$(REPLICAS)|$(FENCE)|$(BUCKET)|$(COPIES)|FlinkVersion|Tutorials|Blind|Pairs|ReplayOracle|Soak|FromLastRelease)'
 scenarios.host-state := -tags e2e -run '^Test($(STATE))'
 scenarios.host-faults := -tags e2e -run '^Test($(FAULTS))'
 scenarios.host-tuning := -tags e2e -run '^Test($(TUNING))' -parallel 4
@@ -171,6 +171,7 @@ scenarios.host-blind-copies := -tags e2e -run '^TestBlindCopy$$' -timeout 4h -pa
 scenarios.host-tutorials := -tags e2e -run '^TestTutorials$$'
 scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h $(if $(COUNT),-rounds $(COUNT))
 scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.cases=$(or $(COUNT),1000) -Doracle.seed=$(or $(SEED),$$((16#$$(git rev-parse --short=8 HEAD)))) $(FLAGS)"
+scenarios.host-pairs := -tags e2e -run '^TestPairs$$' -timeout 2h -parallel 2
 scenarios.host-upgrade := -tags e2e -run '^TestFromLastRelease$$'
 scenarios.versions := -tags e2e -short -run '^Test(FlinkVersion.*|SQL|SQLEditsOfEachKindOfQuery|SQLCases|SQLCasesHaveAFixedClock|ConnectorsLoad|Kafka|FenceWithKafka)$$'
 scenarios.kind-kafka := -tags e2e,kind -run '^TestKafka(ThroughFaults|Tutorial|Try)?$$'
@@ -187,14 +188,16 @@ scenarios.kind-nodes := -tags e2e,kind -run '^Test($(NODES))'
 scenarios.kind-fleet := -tags e2e,kind -run '^Test($(FLEET))'
 scenarios.kind-strict := -tags e2e,kind -run '^Test($(STRICT)|ClusterCheck$$)' -strict
 scenarios.kind-memory := -tags e2e,kind -run '^Test($(MEMORY))' $(FLAGS)
-PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage logins versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-bucket host-copies host-tutorials host-blind host-blind-copies host-replays kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-bucket kind-nodes kind-fleet kind-strict kind-memory
+PARTS := demo demo-kind agent slow-writes host-upgrade race java packages simulation console postgres explore oracle release spire keycloak ipv6 storage logins versions host-jobs host-state host-faults host-tuning host-kafka host-status host-replicas host-fence host-bucket host-copies host-tutorials host-blind host-blind-copies host-replays host-pairs kind-jobs kind-state kind-faults kind-moves kind-kafka kind-cluster kind-install kind-replicas kind-fence kind-bucket kind-nodes kind-fleet kind-strict kind-memory
 PART ?= $(PARTS)
+flinks.versions = $(ALL_VERSIONS)
+flinks.host-pairs = $(lastword $(LONG_VERSIONS))
 
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status %-copies %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
-	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(if $(filter versions,$p),$(ALL_VERSIONS),$(LONG_VERSIONS))),long-$p))
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status host-pairs %-copies %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state host-pairs,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
+	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(or $(flinks.$p),$(LONG_VERSIONS))),long-$p))
 
 .PHONY: soak
 soak: need-flink-tests-maven-kafka ## two hours of drawn events on two jobs with large state; SEED=7 FLAGS='-soak 20m'

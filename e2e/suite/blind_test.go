@@ -14,7 +14,8 @@ import (
 )
 
 var namedRounds = flag.String("play", "",
-	"in place of drawn ones: rounds of TestBlind, such as 'edit move+missing-small restart+KEY=VALUE', or events of TestSoak, such as 'sql:edit jar:move'")
+	"in place of drawn ones: rounds of TestBlind, such as 'edit move+missing-small restart+KEY=VALUE', or events of TestSoak, such as 'sql:edit jar:move'; "+
+		"or one job of TestPairs, such as 'sql delay from-changes skip move replay'")
 
 // No stop that Waterwheel chooses costs a row or a key, whichever file is damaged and whichever option of Flink changes.
 func TestBlind(t *testing.T) {

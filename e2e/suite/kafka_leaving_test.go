@@ -41,10 +41,15 @@ func TestKafkaSinkLeavesForPlainFlink(t *testing.T) {
 }
 
 // kafkaJars are the paths of Kafka's connector: for a compiled program, which are never shaded, or else for SQL.
-func kafkaJars(t *testing.T, compiled bool) (paths []string) {
+func kafkaJars(t *testing.T, compiled bool) []string {
 	t.Helper()
-	root := repository(t, "kafka")
-	for _, jar := range connector.Jars([]string{"kafka"}, flinkVersion, compiled) {
+	return connectorJars(t, compiled, "kafka")
+}
+
+func connectorJars(t *testing.T, compiled bool, names ...string) (paths []string) {
+	t.Helper()
+	root := repository(t, names...)
+	for _, jar := range connector.Jars(names, flinkVersion, compiled) {
 		paths = append(paths, filepath.Join(root, jar.Path()))
 	}
 	return paths

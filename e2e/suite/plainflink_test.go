@@ -211,6 +211,11 @@ jobmanager.bind-host: 127.0.0.1
 		"-cp", strings.Join(append(jars, filepath.Join(flinkLib, "*")), ":"), "org.apache.flink.client.cli.CliFrontend", "run", "-t", "local",
 	}, args...)...)
 	java.Env, java.Stdout, java.Stderr = []string{"FLINK_CONF_DIR=" + home}, t.Output(), t.Output()
+	for _, jar := range jars {
+		if strings.HasPrefix(filepath.Base(jar), "flink-python-") { // Flink looks for it there, and its workers need a shell.
+			java.Env = append(java.Env, "FLINK_OPT_DIR="+filepath.Dir(jar), "PATH="+os.Getenv("PATH"))
+		}
+	}
 	framework.Must(t, java.Start())
 	done := make(chan struct{})
 	go func() {

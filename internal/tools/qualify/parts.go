@@ -54,6 +54,8 @@ var divisions = map[string]division{
 
 	// A job meets eight events, and there are six kinds of sources.
 	"host-blind-copies": {shards: 4, each: "COUNT=16"},
+	// It counts its pairs over all its jobs.
+	"host-pairs": {limit: 50 * time.Minute},
 
 	// The clusters take five minutes, and so does a usual scenario: a shard has at most three.
 	"kind-jobs":    {shards: 6},
@@ -104,6 +106,9 @@ func longParts(name string, flinks []string) (parts []part) {
 
 // flinksOf is nil for a long part that needs no Flink, or chooses its own.
 func flinksOf(name string, flinks []string) []string {
+	if name == "host-pairs" {
+		return flinks[len(flinks)-1:]
+	}
 	switch first, _, _ := strings.Cut(name, "-"); first {
 	case "versions":
 		return flinks
