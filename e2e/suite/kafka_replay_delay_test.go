@@ -17,21 +17,45 @@ import (
 	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
 )
 
+// Batches would count the rows that are taken back, although the job has never seen them.
+func TestKafkaDelayKeepsTheValuesOfChangesThatBeginMidway(t *testing.T) {
+	env := setup(t)
+	broker := startKafka(t, env, kafka.Options{Topics: []string{"stock", "totals"}})
+	totals := keyedTable{client: broker.Client(t, kgo.ConsumeTopics("totals")), rows: map[string]string{}}
+	job := jobWithKafka(t, env, "stock", `CREATE TABLE stock (id INT, k STRING, v INT) WITH (`+changesOf(broker, "stock")+`);
+CREATE TABLE totals (k STRING, c BIGINT, t INT, PRIMARY KEY (k) NOT ENFORCED) WITH (`+keyedSinkOf(broker, "totals")+`);
+INSERT INTO totals SELECT k, COUNT(*), SUM(v) FROM stock GROUP BY k;`)
+	job.Spec.Extra += withDelay
+	broker.Send(t, "stock", `{"op":"d","before":{"id":2,"k":"cake","v":7}}`)
+	broker.Send(t, "stock", `{"op":"u","before":{"id":1,"k":"tea","v":10},"after":{"id":1,"k":"tea","v":30}}`)
+	job.Start(t)
+	totals.waitFor(t, map[string]string{`{"k":"tea"}`: `{"k":"tea","c":1,"t":30}`})
+	waitForRule(t, job, "no-mini-batch:midway")
+	says(t, env.Run(t, "describe", "job", job.Name), "A stream of changes can begin midway")
+}
+
+func changesOf(b *kafka.Broker, topic string) string {
+	return strings.Replace(sourceOf(b, topic), "'json'", "'debezium-json'", 1)
+}
+
 // A batch that has both the insert and the deletion of a row writes neither. The key of the earlier run would then stay.
 func TestKafkaReplayWithADelayDeletesKeys(t *testing.T) {
 	env := setup(t)
 	broker := startKafka(t, env, kafka.Options{Topics: []string{"stock", "totals"}})
 	totals := keyedTable{client: broker.Client(t, kgo.ConsumeTopics("totals")), rows: map[string]string{}}
 	statements := func(column, aggregate string) string {
-		changes := strings.Replace(sourceOf(broker, "stock"), "'json'", "'debezium-json'", 1)
-		return `CREATE TABLE stock (id INT, k STRING, v INT) WITH (` + changes + `);
-CREATE TABLE totals (k STRING, c BIGINT, t INT` + column + `, PRIMARY KEY (k) NOT ENFORCED) WITH (` + keyedSinkOf(broker, "totals") + `);
+		return `SET 'table.exec.source.cdc-events-duplicate' = 'true';
+CREATE TABLE stock (id INT, k STRING, v INT, PRIMARY KEY (id) NOT ENFORCED) WITH (` + changesOf(broker, "stock") + `);
+CREATE TABLE totals (k STRING, c BIGINT, t INT` + column + `, PRIMARY KEY (k) NOT ENFORCED) WITH (` + keyedSinkOf(broker, "totals") + `,
+  'sink.delivery-guarantee' = 'exactly-once', 'sink.transactional-id-prefix' = 'totals-$(WATERWHEEL_TERM)-tx',
+  'properties.transaction.timeout.ms' = '600000');
 INSERT INTO totals SELECT k, COUNT(*), SUM(v)` + aggregate + ` FROM stock GROUP BY k;`
 	}
 	job := jobWithKafka(t, env, "stock", statements("", ""))
 	job.Spec.Extra += withDelay
 	broker.Send(t, "stock", `{"op":"c","after":{"id":1,"k":"tea","v":30}}`)
 	broker.Send(t, "stock", `{"op":"c","after":{"id":2,"k":"cake","v":7}}`)
+	broker.Send(t, "stock", `{"op":"d","before":{"id":9,"k":"jam","v":1}}`) // The job has never seen this row.
 	job.Start(t)
 	waitForRule(t, job, "mini-batch")
 	totals.waitFor(t, map[string]string{`{"k":"tea"}`: `{"k":"tea","c":1,"t":30}`, `{"k":"cake"}`: `{"k":"cake","c":1,"t":7}`})

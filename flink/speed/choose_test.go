@@ -91,7 +91,7 @@ func TestNoChosenOptionChangesTheFormatOfState(t *testing.T) {
 func TestEachAnswerOfTheRunnerHasWords(t *testing.T) {
 	source, err := os.ReadFile("../../agent/launcher/sql/java/dev/waterwheel/sql/speed/Speed.java")
 	answers := regexp.MustCompile(`"((?:no-)?(?:mini-batch|object-reuse)[a-z:-]*)"`).FindAllStringSubmatch(string(source), -1)
-	if err != nil || len(answers) != 12 {
+	if err != nil || len(answers) != 15 {
 		t.Fatalf("found the answers %q, %v", answers, err)
 	}
 	for _, answer := range answers {

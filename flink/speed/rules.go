@@ -36,10 +36,13 @@ var rules = []Rule{
 	{"no-object-reuse:operator", nothing, "An operator of the job, such as a lookup or a pattern, is not known to copy the rows that it holds."},
 
 	{"mini-batch", "table.exec.mini-batch", "spec.maxDelay allows fewer and later updates. The state and the final values stay."},
+	{"mini-batch:in-flight", "table.exec.mini-batch", "Final values are not proven to stay, but the run began with rows in flight that fit only its batches. Restart the job."},
 	{"no-mini-batch:given", nothing, "The job or its cluster sets table.exec.mini-batch or table.exec.async-state."},
 	{"no-mini-batch:no-totals", nothing, "The job has no GROUP BY without a window, and other operators gain too little."},
 	{"no-mini-batch:time", nothing, "An operator or a sink of the job may use watermarks, which a mini-batch delays or replaces."},
 	{"no-mini-batch:state", nothing, "In batches, the job's state or results are not proven to be the same."},
+	{"no-mini-batch:midway", nothing, "A stream of changes can begin midway, after retention or a seek. Batches would then subtract rows that were never added."},
+	{"no-mini-batch:deletions", nothing, "Keys can leave a table whose sink is not exactly-once. After a failure, batches could leave such a key in it."},
 	{"no-mini-batch:finished", nothing, "A source has finished, and Flink cannot add an operator to it."},
 	{"no-mini-batch:in-flight", nothing, "The run began with the rows in flight of an unaligned checkpoint, which fit no other operators. Restart the job."},
 	{"no-mini-batch:replay", nothing, "In batches, a replay of changing rows could leave deleted keys in a table. Restart the job after it has caught up."},

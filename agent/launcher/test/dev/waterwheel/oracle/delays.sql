@@ -6,7 +6,7 @@ CREATE TABLE results (k BIGINT, v BIGINT, w BIGINT) WITH ('connector' = 'oracle'
 INSERT INTO results SELECT shop, COUNT(DISTINCT cents), AVG(cents) FILTER (WHERE firm = 1) FROM orders GROUP BY shop;
 
 -- # bounds of changing rows, 2
-CREATE TABLE orders (id BIGINT, firm BIGINT, shop BIGINT, cents BIGINT) WITH ('connector' = 'oracle-cdc', 'table-name' = 'orders', 'input' = 'CHANGELOG', 'format' = 'json');
+CREATE TABLE orders (id BIGINT, firm BIGINT, shop BIGINT, cents BIGINT, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'oracle-cdc', 'table-name' = 'orders', 'input' = 'UPSERTS', 'format' = 'json');
 CREATE TABLE results (k BIGINT, v BIGINT, w BIGINT) WITH ('connector' = 'oracle', 'table-name' = 'results');
 INSERT INTO results SELECT shop, MIN(cents), MAX(cents) FROM orders GROUP BY shop;
 
@@ -21,7 +21,7 @@ CREATE TABLE results (k BIGINT, v BIGINT, w BIGINT) WITH ('connector' = 'oracle'
 INSERT INTO results SELECT MOD(n, 3), COUNT(*), MAX(n) FROM (SELECT shop, firm, COUNT(*) AS n FROM orders GROUP BY shop, firm) GROUP BY MOD(n, 3);
 
 -- # totals of a join, 5
-CREATE TABLE orders (id BIGINT, firm BIGINT, shop BIGINT, cents BIGINT) WITH ('connector' = 'oracle-cdc', 'table-name' = 'orders', 'input' = 'CHANGELOG', 'format' = 'json');
+CREATE TABLE orders (id BIGINT, firm BIGINT, shop BIGINT, cents BIGINT, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'oracle-cdc', 'table-name' = 'orders', 'input' = 'UPSERTS', 'format' = 'json');
 CREATE TABLE results (k BIGINT, v BIGINT, w BIGINT) WITH ('connector' = 'oracle', 'table-name' = 'results');
 INSERT INTO results SELECT l.shop, COUNT(*), SUM(r.cents) FROM orders l LEFT JOIN orders r ON l.cents = r.id GROUP BY l.shop;
 

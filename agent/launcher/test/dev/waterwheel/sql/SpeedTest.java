@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.oracle.TableFacts;
+import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Snapshot;
+import dev.waterwheel.sql.plan.Uids;
 import dev.waterwheel.sql.planning.KeptPlanTest;
 import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.Session;
@@ -33,11 +36,14 @@ import org.junit.jupiter.api.Test;
 class SpeedTest {
     private static final String TOTALS = "INSERT INTO printed SELECT firm, SUM(cents) FROM orders GROUP BY firm;";
     private static final String COPY = "INSERT INTO dropped SELECT firm, cents FROM orders;";
+    private static final String OF_CHANGES = TOTALS.replace("orders", "changes");
     private static final String DELAY = "waterwheel.speed.max-delay";
 
     private final Configuration config = Configuration.fromMap(Map.of(
             "parallelism.default",
             "1",
+            "table.exec.sink.require-on-conflict",
+            "false",
             "waterwheel.speed",
             "",
             "waterwheel.speed.also-known",
@@ -124,7 +130,7 @@ class SpeedTest {
                 "no-mini-batch:time",
                 String.format(totalsOf, lastOfEach.replace(" DESC", "") + " WHERE n = 1"),
                 "no-mini-batch:state",
-                "SET 'table.exec.state.ttl' = '1 d';" + String.format(totalsOf, "changes"),
+                "SET 'table.exec.state.ttl' = '1 d';" + String.format(totalsOf, "stock"),
                 "no-mini-batch:state",
                 "INSERT INTO printed SELECT firm, CHAR_LENGTH(LISTAGG(status)) FROM orders GROUP BY firm",
                 "no-mini-batch:state");
@@ -133,14 +139,75 @@ class SpeedTest {
         assertEquals("no-mini-batch:time", answerOnBatches(String.format(totalsOf, newestOfEach)));
     }
 
+    private void assertAnswers(String answer, String... scripts) {
+        for (String script : scripts) {
+            assertEquals(answer, answerOnBatches(script), script);
+        }
+    }
+
+    @Test
+    void batchesGetNoRowThatIsTakenBackWithoutHavingBeenAdded() {
+        String totalsOf = "INSERT INTO printed SELECT firm, SUM(cents) FROM %s GROUP BY firm;";
+        String totals = "(SELECT firm, SUM(cents) AS cents FROM orders GROUP BY firm)";
+        String largest = "(SELECT *, ROW_NUMBER() OVER (PARTITION BY status ORDER BY cents) AS n FROM %s) WHERE n < 3";
+        String byKey = "SET 'table.exec.source.cdc-events-duplicate' = 'true'; CREATE TABLE changes (firm STRING, id"
+                + " BIGINT, cents BIGINT, PRIMARY KEY (id) NOT ENFORCED) WITH ('connector' = 'oracle', 'input' = 'CHANGELOG');";
+        assertAnswers(
+                Speed.MIDWAY,
+                OF_CHANGES,
+                String.format(totalsOf, "(SELECT o.firm, c.cents FROM orders o JOIN changes c ON o.id = c.id)"),
+                String.format(totalsOf, String.format(largest, "changes")),
+                String.format(totalsOf, "(SELECT firm, cents FROM stock UNION ALL SELECT firm, cents FROM changes)"),
+                "INSERT INTO printed SELECT t.firm, c.id FROM " + totals + " t LEFT JOIN changes c ON t.firm = c.firm");
+        assertAnswers(
+                Speed.BATCHES,
+                byKey + OF_CHANGES,
+                String.format(totalsOf, String.format(largest, "stock")),
+                TOTALS + "INSERT INTO dropped SELECT c.firm, o.cents FROM orders o JOIN changes c ON o.id = c.id");
+        assertAnswers(
+                Speed.OTHER_STATE,
+                String.format(totalsOf, "stock WHERE id < UNIX_TIMESTAMP()"),
+                String.format(
+                        totalsOf,
+                        "(SELECT /*+ STATE_TTL('o' = '1d') */ o.firm, s.cents FROM orders o JOIN stock s ON o.id = s.id)"),
+                "CREATE TABLE shops (id BIGINT, firm STRING) WITH ('connector' = 'oracle', 'lookup.cache' = 'NONE');"
+                        + String.format(
+                                totalsOf,
+                                "(SELECT s.firm, cents FROM (SELECT id, cents, PROCTIME() AS p FROM stock) o"
+                                        + " JOIN shops FOR SYSTEM_TIME AS OF o.p s ON o.id = s.id)"));
+    }
+
+    @Test
+    void batchesMissNoDeletionAfterAFailure() {
+        String into =
+                "CREATE TABLE ahead (k STRING, v BIGINT, PRIMARY KEY (k) NOT ENFORCED) WITH ('connector' = 'oracle', "
+                        + TableFacts.AHEAD + "); INSERT INTO ahead SELECT ";
+        String totalsOf = into + "firm, SUM(cents) FROM %s GROUP BY firm";
+        assertAnswers(
+                Speed.DELETIONS,
+                String.format(totalsOf, "stock"),
+                String.format(totalsOf, "orders") + " HAVING SUM(cents) < 9",
+                TOTALS + into + "CAST(id AS STRING), cents FROM stock WHERE cents > 9");
+        assertAnswers(
+                Speed.BATCHES,
+                String.format(totalsOf, "orders"),
+                String.format(totalsOf, "orders") + " HAVING COUNT(*) > 3",
+                String.format(totalsOf, "stock").replace("at-least-once", "exactly-once"),
+                TOTALS + into + "firm, cents FROM changes");
+    }
+
     /** Plans a job with a delay, which continues from a snapshot of a run without one. */
     private String answerAfter(UnaryOperator<OperatorState> change) {
-        Plan before = Edit.saved(TOTALS);
+        return answerAfter(Edit.saved(TOTALS), TOTALS, change);
+    }
+
+    private String answerAfter(Plan before, String script, UnaryOperator<OperatorState> change) {
         Snapshot snapshot = Snapshot.expectedOf(before);
         snapshot.operators.compute(before.operators.get(0).id, (id, state) -> change.apply(state));
         config.setString(DELAY, "1000");
-        Session session = session(TOTALS);
+        Session session = session(script);
         Plan plan = session.plan(before, Layout.following(before, snapshot, session));
+        assertEquals(List.of(), new Matching(before, plan, snapshot).losses);
         return plan.graph.getJobConfiguration().getString(Speed.ANSWERS, "").replaceFirst(".* ", "");
     }
 
@@ -162,17 +229,30 @@ class SpeedTest {
         }
     }
 
-    @Test
-    void rowsInFlightKeepTheOperatorsThatWroteThem() {
+    private static OperatorState addRowsInFlight(OperatorState state) {
         InputChannelStateHandle rows = new InputChannelStateHandle(
                 new InputChannelInfo(0, 0), new ByteStreamStateHandle("rows", new byte[1]), List.of(0L));
         OperatorSubtaskState task = OperatorSubtaskState.builder()
                 .setInputChannelState(new StateObjectCollection<>(List.of(rows)))
                 .build();
-        assertEquals("no-mini-batch:in-flight", answerAfter(state -> {
-            state.putState(0, task);
-            return state;
-        }));
+        state.putState(0, task);
+        return state;
+    }
+
+    @Test
+    void rowsInFlightKeepTheOperatorsThatWroteThem() {
+        assertEquals("no-mini-batch:in-flight", answerAfter(SpeedTest::addRowsInFlight));
+    }
+
+    @Test
+    void batchesOfAnEarlierReleaseEndAtASnapshotWithoutRowsInFlight() {
+        config.setString(DELAY, "1000");
+        Plan released = session(OF_CHANGES).plan(new Plan(), new Layout(List.of(0), Speed.INHERITED_BATCHES));
+        Uids.generate(released.operators, Set.of());
+
+        assertTrue(released.usesDelay());
+        assertEquals(Speed.INHERITED_BATCHES, answerAfter(released, OF_CHANGES, SpeedTest::addRowsInFlight));
+        assertEquals(Speed.MIDWAY, answerAfter(released, OF_CHANGES, state -> state));
     }
 
     @Test

@@ -20,7 +20,7 @@ class DelayedReplayTest {
             "waterwheel.speed", "",
             "waterwheel.speed.also-known", "oracle",
             "waterwheel.speed.max-delay", "1000");
-    private static final String TOTALS = "INSERT INTO by_key SELECT firm, SUM(cents) FROM changes GROUP BY firm";
+    private static final String TOTALS = "INSERT INTO by_key SELECT firm, SUM(cents) FROM stock GROUP BY firm";
     private static final String WITH_MAX = TOTALS.replace("SUM(cents)", "SUM(cents) + MAX(cents)");
     private static final String BATCHES =
             "SET 'table.exec.mini-batch.enabled' = 'true'; SET 'table.exec.mini-batch.size' = '9';"
@@ -29,7 +29,7 @@ class DelayedReplayTest {
 
     private static Edit edit(String before, String after, Map<String, String> options) {
         Past topic = new Past(Past.Kind.LOG);
-        topic.addPartition("changes-0", 0, 0, 9000, 100);
+        topic.addPartition("stock-0", 0, 0, 9000, 100);
         Edit edit = new Edit(Edit.saved(before, options), after, options);
         edit.pasts = source -> topic;
         return edit;
@@ -83,7 +83,9 @@ class DelayedReplayTest {
         saved.steps.get(0).replay.ranges.clear();
         Edit afterTheEnd = new Edit(saved, WITH_MAX, DELAY);
         assertRunsWith(Speed.BATCHES, afterTheEnd.after);
-        assertEquals(List.of("GroupAggregate", "source changes"), Edit.kept(afterTheEnd.verdict(Edit.NO_CONSENT)));
+        assertEquals(
+                List.of("ChangelogNormalize", "GroupAggregate", "source stock"),
+                Edit.kept(afterTheEnd.verdict(Edit.NO_CONSENT)));
     }
 
     @Test
@@ -109,12 +111,12 @@ class DelayedReplayTest {
 
     @Test
     void aReplayOfAppendedRowsKeepsItsBatches() {
-        String appended = WITH_MAX.replace("changes", "orders");
-        Edit edit = edit(TOTALS.replace("changes", "orders"), appended, DELAY);
+        String appended = WITH_MAX.replace("stock", "orders");
+        Edit edit = edit(TOTALS.replace("stock", "orders"), appended, DELAY);
 
         assertSays("a replay is exact", edit.lines(Edit.NO_CONSENT));
         assertRunsWith(Speed.BATCHES, replay(edit).matching.after);
-        Plan withoutDelay = begin(edit(TOTALS.replace("changes", "orders"), appended, Map.of()));
+        Plan withoutDelay = begin(edit(TOTALS.replace("stock", "orders"), appended, Map.of()));
         assertRunsWith(Speed.BATCHES, new Edit(withoutDelay, appended, DELAY).after);
     }
 

@@ -9,6 +9,11 @@ public interface SinkConnector extends Connector {
         return Writing.NOT_KNOWN;
     }
 
+    /** Does a failure take back all that it has written since the last checkpoint? It returns false if that is not known. */
+    default boolean commitsAtCheckpoints(Map<String, String> options) {
+        return false;
+    }
+
     /** Which changes does it take in `try` and `test`? It returns null if that is not known: its stand-in then takes all. */
     default Changes takeChanges(Map<String, String> options, boolean hasKey) {
         return null;

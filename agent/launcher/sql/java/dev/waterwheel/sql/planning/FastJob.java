@@ -1,6 +1,7 @@
 package dev.waterwheel.sql.planning;
 
 import dev.waterwheel.sql.script.Tables;
+import dev.waterwheel.sql.speed.FinalValues;
 import dev.waterwheel.sql.speed.Speed;
 import dev.waterwheel.sql.speed.Traits;
 import dev.waterwheel.sql.speed.Twins;
@@ -29,15 +30,25 @@ final class FastJob {
     }
 
     PlannedJob plan(Planner planner) {
-        PlannedJob job = planner.apply(this::chooseReuse);
-        String batch = speed.batch(traits);
-        if (batch.equals(Speed.BATCHES)) {
-            PlannedJob batched = inBatches(job, planner);
+        PlannedJob plain = planner.apply(this::chooseReuse);
+        PlannedJob job = plain;
+        String batch = speed.batch(traits, () -> proveFinalValues(plain));
+        if (Speed.allowsBatches(batch)) {
+            PlannedJob batched = inBatches(plain, planner);
             batch = batched == null ? Speed.OTHER_STATE : batch;
-            job = batched == null ? job : batched;
+            job = batched == null ? plain : batched;
         }
         job.graph.getJobConfiguration().setString(Speed.ANSWERS, speed.reuse(traits) + " " + batch);
         return job;
+    }
+
+    private static String proveFinalValues(PlannedJob plain) {
+        try {
+            return new FinalValues(PlannedJob::inputs, plain.readRepetitions()).findObstacle(plain.roots);
+        } catch (RuntimeException | StackOverflowError e) { // the job must run all the same
+            LoggerFactory.getLogger(FastJob.class).warn("The statements cannot be read, so no mini-batch is proven", e);
+            return Speed.OTHER_STATE;
+        }
     }
 
     /** Some connectors look at the setting when they get their code. */

@@ -12,22 +12,24 @@ public final class Layout {
     /** The {@link Readers} of the INSERTs. */
     public final List<Integer> readers;
 
-    /** The answer of {@link Speed} if the job must have no mini-batch in this run. It is empty otherwise. */
-    final String obstacleToBatches;
+    /** The answer of {@link Speed} if this run must have a mini-batch, or must have none. It is empty otherwise. */
+    final String answerOnBatches;
 
-    public Layout(List<Integer> readers, String obstacleToBatches) {
+    public Layout(List<Integer> readers, String answerOnBatches) {
         this.readers = readers;
-        this.obstacleToBatches = obstacleToBatches;
+        this.answerOnBatches = answerOnBatches;
     }
 
     /** Takes the plan and the snapshot from which the job continues. */
     public static Layout following(Plan before, Snapshot snapshot, Session session) {
-        return new Layout(Readers.kept(session, before), findObstacleToBatches(before, snapshot));
+        return new Layout(Readers.kept(session, before), judgeBatches(before, snapshot));
     }
 
-    private static String findObstacleToBatches(Plan before, Snapshot snapshot) {
+    private static String judgeBatches(Plan before, Snapshot snapshot) {
         if (before.usesDelay()) {
-            return "";
+            // Rows in flight fit only the operators that wrote them, also if an earlier release chose those by fewer
+            // rules.
+            return snapshot.hasRowsInFlight() ? Speed.INHERITED_BATCHES : "";
         } else if (snapshot.operators.keySet().stream().anyMatch(snapshot::hasFinished)) {
             return Speed.FINISHED; // Flink restores no chain in which only some operators have finished
         } else if (snapshot.hasRowsInFlight()) {
@@ -47,7 +49,7 @@ public final class Layout {
     }
 
     public Layout withReaders(List<Integer> others) {
-        return new Layout(others, obstacleToBatches);
+        return new Layout(others, answerOnBatches);
     }
 
     /** The layout in which a replay of changing rows begins. {@link #following} keeps it until the replay has ended. */
@@ -59,11 +61,11 @@ public final class Layout {
     public boolean equals(Object other) {
         return other instanceof Layout
                 && readers.equals(((Layout) other).readers)
-                && obstacleToBatches.equals(((Layout) other).obstacleToBatches);
+                && answerOnBatches.equals(((Layout) other).answerOnBatches);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(readers, obstacleToBatches);
+        return Objects.hash(readers, answerOnBatches);
     }
 }

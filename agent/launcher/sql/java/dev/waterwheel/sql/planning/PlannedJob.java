@@ -17,6 +17,7 @@ import static dev.waterwheel.internals.PlannerMembers.TRANSFORMATION;
 
 import dev.waterwheel.sql.script.Settings;
 import dev.waterwheel.sql.speed.Twins;
+import dev.waterwheel.sql.tree.Repetition;
 import dev.waterwheel.sql.tree.Tree;
 import dev.waterwheel.sql.tree.TreeReader;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -166,6 +168,11 @@ public final class PlannedJob {
     /** A tree gets its settings only here, so they are those of the graph. It returns null if the statements were not read. */
     Tree finishTree() {
         return statements == null ? null : statements.finish(settings.effective);
+    }
+
+    /** It throws if the statements were not read. */
+    List<Repetition> readRepetitions() {
+        return Objects.requireNonNull(statements).readRepetitions();
     }
 
     private static TreeReader read(TreeReader reader, List<Object> queries) {

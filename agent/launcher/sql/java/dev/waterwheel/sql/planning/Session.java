@@ -263,7 +263,7 @@ public final class Session implements TreeReader.Script {
         }
         Traits traits = new Traits(givenOptions, !usesOnlyBuiltIns(), functions.keySet());
         return new FastJob(
-                        new Speed(config, layout.obstacleToBatches),
+                        new Speed(config, layout.answerOnBatches),
                         tables.getConfig().getConfiguration(),
                         traits)
                 .plan(planner);

@@ -6,6 +6,7 @@ import dev.waterwheel.sql.connectors.Trait;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.flink.configuration.Configuration;
 
 /**
@@ -14,6 +15,9 @@ import org.apache.flink.configuration.Configuration;
  */
 public final class Speed {
     public static final String BATCHES = "mini-batch";
+    public static final String INHERITED_BATCHES = "mini-batch:in-flight";
+    public static final String MIDWAY = "no-mini-batch:midway";
+    public static final String DELETIONS = "no-mini-batch:deletions";
     public static final String OTHER_STATE = "no-mini-batch:state";
     public static final String FINISHED = "no-mini-batch:finished";
     public static final String IN_FLIGHT = "no-mini-batch:in-flight";
@@ -47,12 +51,12 @@ public final class Speed {
             + " OverAggregate");
 
     private final Configuration config;
-    private final String obstacleToBatches;
+    private final String answerOfThePast;
 
-    /** Takes the answer for a job whose past allows no mini-batch. It is empty for all others. */
-    public Speed(Configuration config, String obstacleToBatches) {
+    /** Takes the answer for a job whose past allows no mini-batch, or {@link #INHERITED_BATCHES} if it needs one. It is empty otherwise. */
+    public Speed(Configuration config, String answerOfThePast) {
         this.config = config;
-        this.obstacleToBatches = obstacleToBatches;
+        this.answerOfThePast = answerOfThePast;
     }
 
     /** For a plan that has to be the one of plain Flink. */
@@ -83,8 +87,8 @@ public final class Speed {
         return Map.of(OBJECT_REUSE, "true");
     }
 
-    /** Whether totals are worth a mini-batch, and the owner allows that. Empty: the job has no delay. */
-    public String batch(Traits job) {
+    /** Whether totals are worth a mini-batch, and the owner allows that. It takes the proof of {@link FinalValues}. Empty: no delay. */
+    public String batch(Traits job, Supplier<String> proof) {
         if (!config.containsKey(ON) || !config.containsKey(DELAY_MILLIS)) {
             return "";
         } else if (job.given.stream().anyMatch(Speed::decidesOnBatches)) {
@@ -96,7 +100,17 @@ public final class Speed {
         } else if (mayUseWatermarks(job)) {
             return "no-mini-batch:time";
         }
-        return obstacleToBatches.isEmpty() ? BATCHES : obstacleToBatches;
+        String obstacle = proof.get();
+        if (answerOfThePast.equals(INHERITED_BATCHES)) {
+            return obstacle.isEmpty() ? BATCHES : INHERITED_BATCHES;
+        } else if (!obstacle.isEmpty()) {
+            return obstacle;
+        }
+        return answerOfThePast.isEmpty() ? BATCHES : answerOfThePast;
+    }
+
+    public static boolean allowsBatches(String answer) {
+        return answer.equals(BATCHES) || answer.equals(INHERITED_BATCHES);
     }
 
     private static boolean decidesOnBatches(String key) {

@@ -108,8 +108,7 @@ public final class Twins {
     private boolean isInTwoPhases(Object total, Object secondPhase) {
         Object shuffle = input(secondPhase);
         Object firstPhase = input(shuffle);
-        boolean forgetsChangingRows =
-                NEEDS_RETRACTION.<Boolean>get(total) && !ttlsOf(total).stream().allMatch(Duration::isZero);
+        boolean forgetsChangingRows = NEEDS_RETRACTION.<Boolean>get(total) && expires(total);
         if (!kindOf(firstPhase).equals(FIRST_PHASE) || !kindOf(input(total)).equals("Exchange")) {
             return false;
         }
@@ -141,6 +140,10 @@ public final class Twins {
                 .map(value -> value instanceof List ? ((List<?>) value).toArray() : value)
                 .toArray();
         return List.of(Arrays.deepToString(fields), OUTPUT_TYPE.call(node), ttlsOf(node));
+    }
+
+    static boolean expires(Object node) {
+        return !ttlsOf(node).stream().allMatch(Duration::isZero);
     }
 
     private static List<Duration> ttlsOf(Object node) {

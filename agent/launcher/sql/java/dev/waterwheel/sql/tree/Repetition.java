@@ -17,6 +17,9 @@ public final class Repetition {
             "COUNT|SUM|\\$SUM0|MIN|MAX|AVG|STDDEV\\w*|VAR\\w*|COLLECT|GROUPING\\w*|BIT_\\w+|PERCENTILE";
     private static final String SETS = "Logical(Union|Intersect|Minus)";
 
+    /** The full name of the table that it writes. */
+    public final String table;
+
     /** Functions that answer differently each time: those that decide which rows and keys exist, and those in other values. */
     public final Set<String> decidingClocks = new TreeSet<>();
 
@@ -45,6 +48,7 @@ public final class Repetition {
     public Repetition(Tree tree, Tree.Insert insert) {
         this.tree = tree;
         Operation sink = Query.of(tree, insert);
+        table = sink.table.field("name");
         List<Value> key = OldKeys.keyOf(sink);
         sink.all().forEach(this::read);
         key.forEach(value -> decidingClocks.addAll(clocksIn(value)));

@@ -28,9 +28,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.flink.table.catalog.Column;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.catalog.ResolvedCatalogTable;
@@ -104,6 +106,12 @@ public final class TreeReader {
         reader.tree.nodes.forEach(
                 node -> node.secrets.forEach((name, values) -> node.fields.put(name, values.toString())));
         return reader.tree;
+    }
+
+    /** For a rule that decides the settings, and so cannot wait for them. The plan's own key later replaces the one of this seal. */
+    public List<Repetition> readRepetitions() {
+        tree.seal(UUID.randomUUID().toString());
+        return tree.inserts.stream().map(insert -> new Repetition(tree, insert)).collect(Collectors.toList());
     }
 
     public Tree finish(Map<String, String> options) {

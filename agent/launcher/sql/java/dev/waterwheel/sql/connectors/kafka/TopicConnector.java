@@ -96,6 +96,11 @@ abstract class TopicConnector extends NamedConnector implements SourceConnector,
     }
 
     @Override
+    public boolean commitsAtCheckpoints(Map<String, String> options) {
+        return options.getOrDefault("sink.delivery-guarantee", "").equalsIgnoreCase("exactly-once");
+    }
+
+    @Override
     public Map<String, String> makeHarmless(Map<String, String> table) {
         Map<String, String> options = new HashMap<>(table);
         options.put("properties.enable.auto.commit", "false");
