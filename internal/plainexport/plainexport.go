@@ -49,6 +49,8 @@ const maxLines = 10
 const (
 	saveAgain   = "Let the job run, suspend it with upgradeMode: savepoint, and export again"
 	leaveBehind = "To export the other state, remove these INSERTs from the job first"
+	keepReaders = "To keep all state, write a hint behind that table's name in these INSERTs, apply the job, and export again. " +
+		"For Kafka: /*+ OPTIONS('properties.client.id.prefix' = 'replay-1') */, with another value for each replay"
 )
 
 // wordings have the kinds of obstacles, in the order in which a refusal tells them.
@@ -58,7 +60,8 @@ var wordings = []struct{ kind, what, remedy string }{
 	{"CATALOG", "A catalog no longer has a table as the job reads it", "Let the job run once, and export again"},
 	{"TABLE_FROM_QUERY", "Plain Flink cannot continue this CREATE TABLE AS", "Write CREATE TABLE and INSERT instead, which keeps the state"},
 	{"ORDER", "Plain Flink runs the INSERTs last, where their names mean other tables", "Write all other statements before the first INSERT"},
-	{"SOURCE", "The positions of readers cannot leave: plain Flink would read their tables with other readers", leaveBehind},
+	{"REPLAY", "Since a replay, some INSERTs have their own position in a table that others read too, and plain Flink would keep only one position", keepReaders},
+	{"SOURCE", "Plain Flink would merge or split the reads of a table, so the saved positions in that table do not fit", leaveBehind},
 	{"OPERATOR", "The state of a query cannot leave: plain Flink plans no such operator", leaveBehind},
 	{"SINK", "The state of a sink cannot leave: plain Flink plans no such writer", leaveBehind},
 	{"EMPTY", "Plain Flink plans an operator that would start without state", leaveBehind},

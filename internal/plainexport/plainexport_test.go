@@ -16,6 +16,7 @@ type examples struct {
 	Requests   []Request
 	Kinds      []string
 	TwoReaders Answer
+	Replayed   Answer
 }
 
 func readExamples(t *testing.T) (e examples) {
@@ -40,8 +41,11 @@ func TestARequestHasTheTermOfItsSnapshot(t *testing.T) {
 
 func TestARefusalNamesTheStateAndItsLines(t *testing.T) {
 	e := readExamples(t)
-	const want = "The positions of readers cannot leave: plain Flink would read their tables with other readers (spec.sql, lines 4, 5). " + leaveBehind
+	const want = "Plain Flink would merge or split the reads of a table, so the saved positions in that table do not fit (spec.sql, lines 4, 5). " + leaveBehind
 	if got := e.TwoReaders.Refusal(); got != want {
+		t.Error(got)
+	}
+	if got := e.Replayed.Refusal(); !strings.HasSuffix(got, "(spec.sql, line 7). "+keepReaders) {
 		t.Error(got)
 	}
 	for _, kind := range e.Kinds {

@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.sql.Edit;
 import dev.waterwheel.sql.Scripts;
+import dev.waterwheel.sql.keep.Verdict;
+import dev.waterwheel.sql.plan.Likeness;
+import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.PlanStore;
 import dev.waterwheel.sql.plan.Snapshot;
@@ -16,6 +20,7 @@ import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.Start;
 import java.io.File;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +39,9 @@ class PlainPlanTest {
     private static final String COUNT = "INSERT INTO a SELECT k, COUNT(*) FROM s GROUP BY k";
     private static final String COPY = "INSERT INTO b SELECT k FROM s";
     private static final String SHARED_READERS = "table.optimizer.reuse-source-enabled";
+    private static final String SHARED_STEPS = "table.optimizer.reuse-sub-plan-enabled";
+    private static final String FILES = SOURCE.replace(
+            "'datagen'", "'filesystem', 'format' = 'csv', 'path' = '/nowhere', 'source.monitor-interval' = '1 s'");
     private static final Map<String, String> VARIABLES = Map.of("SECRET", "hunter2", "WATERWHEEL_TERM", "3");
 
     private final Configuration ofJob = Configuration.fromMap(Map.of("parallelism.default", "1"));
@@ -77,11 +85,9 @@ class PlainPlanTest {
     }
 
     @Test
-    void twoReadersCannotBecomeOne() throws IOException {
-        ofJob.setString("table.optimizer.reuse-sub-plan-enabled", "false");
-        assertEquals(
-                example("twoReaders"),
-                runAndExport(SOURCE, SINK_A, SINK_B, COUNT, COPY, "SET '" + SHARED_READERS + "' = 'true'"));
+    void generatedRowsCannotGetTwoReaders() throws IOException {
+        ofPlainFlink.setString(SHARED_READERS, "false");
+        assertEquals(example("twoReaders"), runAndExport(SOURCE, SINK_A, SINK_B, COUNT, COPY));
     }
 
     @Test
@@ -122,6 +128,63 @@ class PlainPlanTest {
         assertEquals(
                 List.of(own, shared, shared),
                 plainReaders.stream().map(reader -> states.get(reader.position)).collect(Collectors.toList()));
+    }
+
+    private Plan planApart(List<Integer> readers, Plan before, String... script) {
+        return new Session(ofJob, Scripts.of(script), CatalogChanges.ranBefore()).plan(before, new Layout(readers, ""));
+    }
+
+    private boolean willBeBlocked(Plan plan, String... script) throws IOException {
+        return PlainPlan.willBeBlockedByReaders(
+                plan, ofJob, options -> new Session(options, Scripts.of(script), CatalogChanges.ranBefore()));
+    }
+
+    @Test
+    void afterAReplayEqualStepsStayApartAndSharedOnesGetCopies() throws IOException {
+        String count = "INSERT INTO %s SELECT k, COUNT(*) FROM s WHERE k > 0 GROUP BY k";
+        String[] script = {
+            FILES,
+            SINK_A,
+            SINK_A.replace(" a ", " b "),
+            SINK_A.replace(" a ", " c "),
+            String.format(count, "a"),
+            String.format(count, "b"),
+            String.format(count, "c")
+        };
+        Plan replayed = planApart(List.of(1, 0, 0), new Plan(), script);
+        assertFalse(willBeBlocked(replayed, script));
+        save(replayed);
+        JsonNode answer = export(script);
+
+        assertTrue(answer.path("script").asText().startsWith("SET '" + SHARED_STEPS + "' = 'false';"), "" + answer);
+        List<String> states = answer.findValuesAsText("from");
+        List<Plan.Operator> holders =
+                saved.operators.stream().filter(old -> old.stateful).collect(Collectors.toList());
+        assertEquals(4, holders.size());
+        holders.forEach(old -> assertEquals(old.feeds.size(), Collections.frequency(states, old.id), old.label));
+    }
+
+    /** Two readers of generated rows cannot take one position, so plain Flink must go on sharing. */
+    @Test
+    void aReplayThatBlocksTheExportIsToldAndAHintKeepsAllState() throws IOException {
+        List<String> statements = new ArrayList<>(List.of(FILES, SOURCE.replace(" s ", " g "), SINK_A, SINK_B));
+        List.of(" c ", " d ").forEach(name -> statements.add(SINK_B.replace(" b ", name)));
+        statements.addAll(List.of(COUNT, COPY, "INSERT INTO c SELECT k FROM g", "INSERT INTO d SELECT k FROM g"));
+        String[] script = statements.toArray(String[]::new);
+        List<Integer> readers = List.of(1, 0, 0, 0);
+        assertTrue(willBeBlocked(planApart(readers, new Plan(), script), script));
+        save(planApart(readers, new Plan(), script));
+        assertEquals(example("replayed"), export(script));
+
+        save(planApart(readers, new Plan(), script));
+        String[] hinted = script.clone();
+        hinted[6] = COUNT.replace(" s ", " s /*+ OPTIONS('source.monitor-interval' = '2 s') */ ");
+        Plan edited = planApart(readers, saved, hinted);
+        Verdict verdict = new Verdict(
+                new Matching(saved, edited, snapshot), new Likeness(true, false), Map.of(), Edit.NO_CONSENT);
+        assertTrue(verdict.isProven());
+        save(edited);
+        assertTrue(export(hinted).path("script").asText().startsWith("CREATE TABLE"));
     }
 
     private List<Plan.Operator> readers() {

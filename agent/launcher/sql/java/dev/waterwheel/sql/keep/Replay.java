@@ -28,6 +28,9 @@ public final class Replay {
     /** Of the plan in which it runs. */
     public final Verdict verdict;
 
+    /** A check has found that plain Flink could not take the job's state afterwards. */
+    public boolean blocksExport;
+
     private final Verdict whole;
     private final Layout layout;
     private final Function<Layout, Verdict> planner;

@@ -26,9 +26,17 @@ public final class ReplayNotes {
         return notes;
     }
 
+    /** What the owner must know before all else, in sentences. */
+    static List<String> warnings(Replay replay) {
+        return replay.blocksExport
+                ? List.of("After this replay the job's state cannot be exported to plain Flink without a further edit,"
+                        + " since the job then has two positions in one table")
+                : List.of();
+    }
+
     /** What it costs, in sentences. */
     public static List<String> course(Replay replay) {
-        Set<String> notes = new LinkedHashSet<>();
+        Set<String> notes = new LinkedHashSet<>(warnings(replay));
         for (Plan.Step source : replay.sources()) {
             Past past = replay.pasts.apply(source);
             if (past.oldest >= 0) {

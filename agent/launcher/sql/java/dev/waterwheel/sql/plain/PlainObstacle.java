@@ -16,6 +16,8 @@ final class PlainObstacle {
         TABLE_FROM_QUERY,
         /** The INSERTs mean something else at the end of the script. */
         ORDER,
+        /** A replay has given these INSERTs a reader that plain Flink would merge with another. */
+        REPLAY,
         /** Plain Flink plans no counterpart of this source. */
         SOURCE,
         /** The same of a sink. */

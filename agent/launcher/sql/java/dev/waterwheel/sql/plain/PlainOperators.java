@@ -58,7 +58,7 @@ final class PlainOperators {
                 savedIds.put(now, old.id);
             }
         });
-        plain.operators.stream().filter(this::canTakeACopy).forEach(reader -> copyPosition(reader, saved));
+        plain.operators.stream().filter(this::canTakeACopy).forEach(operator -> copyState(operator, saved));
         findUnclaimedState(saved);
         if (obstacles.isEmpty()) {
             plain.operators.stream()
@@ -70,22 +70,26 @@ final class PlainOperators {
         }
     }
 
+    /** Two sinks with one state would both commit its files and transactions. */
     private boolean canTakeACopy(Plan.Operator operator) {
         boolean lacksState = operator.stateful && !savedIds.containsKey(operator);
-        return lacksState
-                && kindOf(operator, plain) == Kind.SOURCE
-                && Connectors.of(plain.steps.get(operator.step).options).has(Trait.SHARED_POSITION);
+        if (!lacksState || operator.sink) {
+            return false;
+        }
+        return kindOf(operator, plain) == Kind.OPERATOR
+                || Connectors.of(plain.steps.get(operator.step).options).has(Trait.SHARED_POSITION);
     }
 
-    /** A reader takes the position of the only one that has read its source for any of its tables. */
-    private void copyPosition(Plan.Operator reader, Plan saved) {
+    /** Where plain Flink splits an operator, each part takes the state of the only one that has done its work for any of its tables. */
+    private void copyState(Plan.Operator part, Plan saved) {
+        boolean isReader = kindOf(part, plain) == Kind.SOURCE;
         List<Plan.Operator> earlier = saved.operators.stream()
-                .filter(old -> old.meaning.equals(reader.meaning) && old.role.equals(reader.role))
-                .filter(old -> old.locations.equals(reader.locations))
-                .filter(old -> !Collections.disjoint(old.feeds.keySet(), reader.feeds.keySet()))
+                .filter(old -> old.meaning.equals(part.meaning) && old.role.equals(part.role))
+                .filter(old -> isReader ? old.locations.equals(part.locations) : old.filters.equals(part.filters))
+                .filter(old -> !Collections.disjoint(old.feeds.keySet(), part.feeds.keySet()))
                 .collect(Collectors.toList());
-        if (earlier.size() == 1 && earlier.get(0).feeds.keySet().containsAll(reader.feeds.keySet())) {
-            savedIds.put(reader, earlier.get(0).id);
+        if (earlier.size() == 1 && earlier.get(0).feeds.keySet().containsAll(part.feeds.keySet())) {
+            savedIds.put(part, earlier.get(0).id);
         }
     }
 

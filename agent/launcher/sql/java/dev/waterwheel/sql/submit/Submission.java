@@ -6,6 +6,7 @@ import dev.waterwheel.sql.keep.Replay;
 import dev.waterwheel.sql.keep.ReplayNotes;
 import dev.waterwheel.sql.keep.Report;
 import dev.waterwheel.sql.keep.Verdict;
+import dev.waterwheel.sql.plain.PlainPlan;
 import dev.waterwheel.sql.plan.Likeness;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
@@ -36,6 +37,7 @@ import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.slf4j.LoggerFactory;
 
 /**
  * One start or check of a job with SQL. The script always has a dry run first. Catalogs and state storage change only after that has
@@ -218,8 +220,23 @@ public final class Submission {
         graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(env.getConfiguration()));
     }
 
+    private boolean willBlockExport(Replay replay) {
+        try {
+            return PlainPlan.willBeBlockedByReaders(
+                    replay.verdict.matching.after,
+                    config,
+                    options -> new Session(options, script, CatalogChanges.dryRun(done)));
+        } catch (IOException | RuntimeException | LinkageError e) { // an export would fail in the same way
+            LoggerFactory.getLogger(Submission.class).warn("The plan of plain Flink cannot be made", e);
+            return true;
+        }
+    }
+
     /** The answer of a check is the name of its job, as with the launcher's tools. */
     private void answer(Session session, Verdict verdict) throws Exception {
+        if (verdict != null && verdict.replay != null && verdict.replay.isPossible()) {
+            verdict.replay.blocksExport = willBlockExport(verdict.replay);
+        }
         List<String> asked =
                 verdict == null ? List.of() : Questions.ask(config, session, verdict.taken().matching, store);
         String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(compared, asked));
