@@ -83,7 +83,7 @@ INSERT INTO largest SELECT ` + key + `, MAX(v), ` + count + ` FROM paid GROUP BY
 		t.Errorf("the statement that nobody edited has written %d rows, want 4", len(rows))
 	}
 	waitStatusHas(t, env, job, "largest lacks", true)
-	says(t, env.Run(t, "describe", "job", job.Name), "largest lacks what came before")
+	says(t, env.Run(t, "describe", "job", job.Name), "largest was replayed without what came before")
 }
 
 func TestKafkaReplayOfFilesHasEachWindow(t *testing.T) {

@@ -22,7 +22,7 @@ func replayProgresses(f *Facts, _ *flink.Explanation) (finding, bool) {
 	isNews := p.UnderWay() || p.ID != "" && f.Now.Sub(p.CaughtUpAt) < caughtUpIsNewsFor
 	found := finding{says: p.String()}
 	if lacks := f.Status.Replay.Lacks; lacks != "" {
-		found.says = sentences(found.says, "Tables lack a part of their history")
+		found.says = sentences(found.says, "The replay was not exact, so a table can differ from what the SQL gives for all rows")
 		found.detail, found.quote.Text = sentences(p.String(), withoutCommands("Table "+lacks)), lacks
 	}
 	return found, isNews && f.Status.State == flink.Running

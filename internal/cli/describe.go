@@ -205,7 +205,7 @@ func (p *sheet) status(s *flinkv1.JobStatus) {
 	}
 	p.field("Message", "%s", summary.Sentence(s))
 	p.field("Replay", "%s", wire.ReplayFromProto(s.GetReplay()).Progress)
-	p.field("Lost history", "%s", s.GetReplay().GetLacks())
+	p.field("Inexact replay", "%s", s.GetReplay().GetLacks())
 	p.field("Only from now on", "%s", s.GetReplay().GetFromNowOn())
 	p.hold(s)
 	if at := s.GetDecisionsPausedUntil(); at != nil {

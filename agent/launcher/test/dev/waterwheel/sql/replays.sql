@@ -7,9 +7,9 @@ whole INSERT INTO printed SELECT {firm|LOWER(firm)}, SUM(cents) FROM carts GROUP
 whole SET 'table.exec.source.idle-timeout' = '{1|9} s'; INSERT INTO by_key SELECT CAST(window_end AS STRING), SUM(cents) FROM TABLE(TUMBLE(TABLE carts, DESCRIPTOR(ts), INTERVAL '1' HOUR)) GROUP BY window_start, window_end => is exact
 whole INSERT INTO by_key SELECT firm, {SUM|MAX}(cents) FROM carts /*+ OPTIONS('json.timestamp-format.standard' = '{SQL|ISO-8601}') */ GROUP BY firm => loses the deletion of keys that the SQL no longer writes (the option
 aged INSERT INTO by_key SELECT firm, {SUM|MAX}(cents) FROM carts GROUP BY firm => loses what came before 1970-01-01 00:00:09Z (Kafka has deleted 40 records of source carts)
-spread INSERT INTO by_key SELECT firm, {SUM|LAST_VALUE}(cents) FROM carts GROUP BY firm => loses the order in which rows arrived (LAST_VALUE depends on it, and source carts has 2 partitions)
-spread INSERT INTO by_key SELECT firm, {cents|id} FROM carts => loses the order in which rows arrived (the last row of a key
-spread INSERT INTO by_key SELECT firm, {cents|id} FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY firm ORDER BY p) AS n FROM carts) WHERE n = 1 => loses the order in which rows arrived (ROW_NUMBER by processing time
+spread INSERT INTO by_key SELECT firm, {SUM|LAST_VALUE}(cents) FROM carts GROUP BY firm => loses the original order of its input (values can differ: LAST_VALUE depends on that order, and source carts has 2 partitions)
+spread INSERT INTO by_key SELECT firm, {cents|id} FROM carts => loses the original order of its input (values can differ: which row of a key is written last
+spread INSERT INTO by_key SELECT firm, {cents|id} FROM (SELECT *, ROW_NUMBER() OVER (PARTITION BY firm ORDER BY p) AS n FROM carts) WHERE n = 1 => loses the original order of its input (values can differ: ROW_NUMBER by processing time
 whole INSERT INTO by_key SELECT firm, {SUM|MAX}(cents) FROM carts GROUP BY firm HAVING SUM(id) < 9 => loses the deletion of rows that leave the result
 whole INSERT INTO by_key SELECT firm, {SUM|MAX}(cents) + UNIX_TIMESTAMP() FROM carts GROUP BY firm => loses the earlier values of UNIX_TIMESTAMP
 whole SET 'table.exec.state.ttl' = '1 d'; INSERT INTO by_key SELECT firm, {SUM|MAX}(cents) FROM carts GROUP BY firm => loses the times at which state expired

@@ -248,10 +248,11 @@ public final class ReplayProof {
         });
         String sensitive = named(insert -> insert.ordered);
         if (sensitive.isEmpty() && sinks().anyMatch(this::letsTheLastRowWin)) {
-            sensitive = "the last row of a key";
+            sensitive = "which row of a key is written last";
         }
         if (!sensitive.isEmpty() && !disorder().isEmpty()) {
-            losses.add("the order in which rows arrived (" + sensitive + " depends on it, and " + disorder() + ")");
+            losses.add("the original order of its input (values can differ: " + sensitive
+                    + " depends on that order, and " + disorder() + ")");
         }
     }
 
@@ -265,7 +266,7 @@ public final class ReplayProof {
     private String disorder() {
         if (sources.size() != 1
                 || inserts.stream().mapToLong(insert -> insert.scans).sum() > 1) {
-            return "it has several inputs";
+            return "the rows of its sources can mix in another way";
         }
         Plan.Step source = sources.keySet().iterator().next();
         Past past = sources.get(source);

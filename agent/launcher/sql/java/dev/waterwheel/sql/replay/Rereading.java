@@ -133,7 +133,7 @@ public final class Rereading {
                     .forEach(step -> timed.add(step.node.getOperatorName()));
         }
         List<String> lacks = new ArrayList<>();
-        plan.lacks.forEach((table, lost) -> lacks.add(plan.inserts.get(table).table + " lacks " + lost));
+        plan.lacks.forEach((table, lost) -> lacks.add(plan.inserts.get(table).table + " was replayed without " + lost));
         return Map.of("id", newest.id, "began", newest.began, "sources", described, "timed", timed, "lacks", lacks);
     }
 }
