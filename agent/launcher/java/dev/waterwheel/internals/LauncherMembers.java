@@ -12,6 +12,8 @@ public final class LauncherMembers {
             library(LAUNCHER + "State").method("read(String, ClassLoader)", SQL);
     public static final DeclaredMethod WHY_NOT_RESTORABLE =
             library(LAUNCHER + "Restorable").method("whyNot(OperatorState, ClassLoader)", SQL);
+    public static final DeclaredMethod DESCRIBE_NEW_READERS =
+            library(LAUNCHER + "NewReaders").method("describe(StreamGraph, Configuration, String)", SQL);
     public static final DeclaredMethod OPEN_ROWS =
             library(LAUNCHER + "TriedRows").method("open(String, List)", TRY);
     public static final DeclaredMethod PUT_ROWS =

@@ -3,6 +3,7 @@ package dev.waterwheel.launcher;
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.SinkConnector;
 import dev.waterwheel.launcher.guard.GraphStore;
+import dev.waterwheel.launcher.input.RunPast;
 import dev.waterwheel.launcher.state.Copies;
 import dev.waterwheel.launcher.state.Relocation;
 import dev.waterwheel.launcher.storage.Snapshots;
@@ -147,6 +148,10 @@ public final class Export {
 
     private static void copyRecords(Path snapshot, Path to) throws IOException {
         copyPlanAndGraph(snapshot, to);
+        Path past = RunPast.fileOf(snapshot.toString());
+        if (past != null) {
+            replace(new Path(to, RunPast.EXPORTED), past);
+        }
         for (SinkConnector connector : Connectors.SINKS) {
             connector.exportCommits(snapshot, to);
         }

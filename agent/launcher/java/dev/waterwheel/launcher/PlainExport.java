@@ -7,6 +7,8 @@ import static dev.waterwheel.internals.GraphMembers.SAVED_MAX_PARALLELISM;
 
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.SinkConnector;
+import dev.waterwheel.launcher.input.RunPast;
+import dev.waterwheel.launcher.input.SourcePast;
 import dev.waterwheel.launcher.program.UserCode;
 import dev.waterwheel.launcher.state.Metadata;
 import dev.waterwheel.launcher.state.PlainOptions;
@@ -16,8 +18,11 @@ import dev.waterwheel.launcher.tool.Answer;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.flink.client.program.PackagedProgram;
 import org.apache.flink.client.program.PackagedProgramUtils;
 import org.apache.flink.configuration.Configuration;
@@ -73,7 +78,7 @@ public final class PlainExport {
         PlainOptions options = new PlainOptions(config.toMap(), request.written, parallelism);
         CheckpointMetadata metadata = metadata(request.from);
         if (request.statements.isEmpty()) {
-            return write(metadata, request, "options.yaml", options.asYaml());
+            return write(metadata, request, "options.yaml", describeSkips(request, metadata, "# ") + options.asYaml());
         }
         if (metadata.getOperatorStates().stream().anyMatch(SnapshotView::hasRowsInFlight)) {
             return needsSavepoint();
@@ -82,8 +87,27 @@ public final class PlainExport {
         if (plan.has("obstacles")) {
             return Map.of("obstacles", plan.get("obstacles"));
         }
-        String script = options.asStatements() + "\n" + plan.get("script").asText();
+        String script = describeSkips(request, metadata, "-- ") + options.asStatements() + "\n"
+                + plan.get("script").asText();
         return write(withOperators(metadata, plan.get("operators")), request, "job.sql", script);
+    }
+
+    /** Plain Flink knows no skips. Takes what a comment begins with. */
+    private static String describeSkips(Request request, CheckpointMetadata metadata, String comment)
+            throws IOException {
+        Map<String, OperatorState> states = new HashMap<>();
+        metadata.getOperatorStates()
+                .forEach(state -> states.put(state.getOperatorID().toHexString(), state));
+        Set<String> lines = new LinkedHashSet<>();
+        for (SourcePast source : RunPast.read(request.from).orElseGet(RunPast::new).sources) {
+            boolean hasSeeks = !source.findLeftOut().isEmpty() || source.cut > 0 || !source.behind.isEmpty();
+            if (hasSeeks && states.containsKey(source.id)) {
+                lines.addAll(source.describeForPlainFlink(Connectors.readPositions(states.get(source.id))));
+            }
+        }
+        return lines.stream()
+                .map(line -> comment + line.replaceAll("\\R", " ") + "\n")
+                .collect(Collectors.joining());
     }
 
     private static synchronized CheckpointMetadata metadata(String snapshot) throws IOException {

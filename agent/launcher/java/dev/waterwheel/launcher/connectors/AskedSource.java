@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.runtime.state.OperatorStateHandle;
@@ -36,6 +38,37 @@ public abstract class AskedSource {
 
     /** Whether the job has left that position. A system that lacks it now may still have had it then. */
     private volatile boolean isLate;
+
+    private final CountDownLatch stopIsNear = new CountDownLatch(1);
+
+    /** Null: it keeps none. */
+    protected WatchedPast past;
+
+    /** Whether it has yet to note something that a snapshot needs, so that a stop should wait for {@link #noteBeforeStop}. */
+    public boolean owesNote() {
+        return false;
+    }
+
+    /** Takes the number of the newest checkpoint. */
+    public void noteBeforeStop(long checkpoint, ClassLoader classes) {}
+
+    /** Waits, unless the job is about to stop. */
+    protected final void pause(Duration time) throws InterruptedException {
+        stopIsNear.await(time.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    final void hurry() {
+        stopIsNear.countDown();
+    }
+
+    final void remember(WatchedPast own) {
+        past = own;
+        tellPast();
+    }
+
+    protected final void tellPast() {
+        tell("past", past.describe());
+    }
 
     /** Whether the job's start changes the answer, so that the start has to wait for it. */
     public boolean isAskedFirst() {

@@ -1,14 +1,17 @@
 package dev.waterwheel.launcher.connectors;
 
 import dev.waterwheel.internals.Fields;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.streaming.api.graph.StreamNode;
 import org.apache.flink.util.function.BiFunctionWithException;
 import org.apache.flink.util.function.FunctionWithException;
@@ -60,6 +63,11 @@ public final class Connectors {
             StreamNode node, BiFunctionWithException<SourceConnector, Object, Optional<T>, E> question) throws E {
         List<Object> parts = node.getInEdges().isEmpty() ? Fields.all(node.getOperatorFactory()) : List.of();
         return ask(parts, part -> ask(SOURCES, one -> question.apply(one, part)));
+    }
+
+    /** Takes the state of a {@link MovableSource}, or null. See {@link SourceConnector#readPositions}. */
+    public static Map<String, Long> readPositions(OperatorState state) throws IOException {
+        return ask(SOURCES, connector -> connector.readPositions(state)).orElse(Map.of());
     }
 
     public static boolean isPartOfTable(Object operator) {

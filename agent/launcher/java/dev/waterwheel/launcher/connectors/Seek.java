@@ -1,186 +1,263 @@
 package dev.waterwheel.launcher.connectors;
 
 import dev.waterwheel.launcher.SeekRefused;
-import dev.waterwheel.launcher.State;
-import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.input.Move;
+import dev.waterwheel.launcher.input.Place;
+import dev.waterwheel.launcher.input.Records;
 import dev.waterwheel.launcher.state.SnapshotView;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.StateRecoveryOptions;
-import org.apache.flink.runtime.checkpoint.OperatorState;
-import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
-import org.apache.flink.streaming.api.graph.StreamGraph;
-import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
-import org.apache.flink.streaming.api.graph.StreamNode;
-import org.apache.flink.util.StringUtils;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves a source of a job, as flink.Seek asks. The job starts from a {@link SnapshotView} with other positions, so its snapshot
- * stays as it is. {@link SourceConnector#watchRecords} leaves single records out.
+ * Does to the {@link JobInput} what flink.Seek asks. After a move the job starts from a {@link SnapshotView} with other positions,
+ * so its snapshot stays as it is.
  */
 public final class Seek {
+    public static final String OLDEST = "oldest";
+    public static final String NEWEST = "newest";
+    private static final String NONE = "none";
+
     /** "oldest", "newest", a time in milliseconds, or places with commas between them; empty: no source moves. */
     public final String to;
-
-    /** Places. */
-    public final List<String> skips;
 
     /** A check is to answer with what the seek would do. */
     public final boolean isShown;
 
-    /** A table, an operator or an input; empty: the only source that can move, or that of the places. */
+    /** The job's newest snapshot, whose skips stay; empty: it starts from that one, or is to leave them behind. */
+    public final String newest;
+
+    /** A table, an operator or a topic; empty: the only source that can move, or that of the places. */
     private final String source;
 
-    /** An offset as [INPUT:]PARTITION:OFFSET. */
-    public static final class Place {
-        public final String input;
-        public final int partition;
-        public final long offset;
+    /** The items of flink.Seek.Skips in the request that is open. */
+    private final List<String> skips;
 
-        public Place(String text) {
-            String[] parts = text.split(":");
-            input = parts.length > 2 ? parts[0] : "";
-            partition = Integer.parseInt(parts[parts.length - 2]);
-            offset = Long.parseLong(parts[parts.length - 1]);
-        }
+    /** Those of requests that are done. They count only for a state that has no past. */
+    private final List<String> done;
 
-        @Override
-        public String toString() {
-            return (input.isEmpty() ? "" : input + ":") + partition + ":" + offset;
-        }
-    }
-
-    /** One source of the job. */
-    private static final class Reader {
-        final String name;
-        /** Null: no connector can move it. */
-        final MovableSource movable;
-
-        final Set<String> inputs;
-
-        Reader(StreamNode node, OperatorState state) throws IOException {
-            name = node.getOperatorName().replaceAll("^Source: (KafkaSource-[^.]+\\.[^.]+\\.)?|\\[\\d+]$", "");
-            movable = Connectors.askAboutParts(node, (connector, part) -> connector.openForSeek(part, state))
-                    .orElse(null);
-            inputs = movable == null ? Set.of() : movable.inputs();
-        }
-    }
+    private final List<String> lines = new ArrayList<>();
+    private final List<Move> moves = new ArrayList<>();
+    private final Map<Reader, Records> skipped = new LinkedHashMap<>();
 
     public Seek(Configuration config) {
         source = config.getString("waterwheel.seek.source", "");
         to = config.getString("waterwheel.seek.to", "");
-        String places = config.getString("waterwheel.seek.skips", "");
-        skips = places.isEmpty() ? List.of() : List.of(places.split(","));
         isShown = config.containsKey("waterwheel.seek.show");
+        newest = config.getString("waterwheel.seek.newest", "");
+        done = itemsOf(config.getString("waterwheel.seek.done", ""));
+        List<String> all = itemsOf(config.getString("waterwheel.seek.skips", ""));
+        skips = all.subList(done.size(), all.size());
     }
 
-    /** Says what it would do to a snapshot, which is null if the job has none. Throws {@link SeekRefused}. */
-    public List<String> check(StreamGraph graph, String snapshot, Map<String, String> savedIds, ClassLoader classes)
-            throws IOException {
-        List<Reader> readers = readersOf(graph, snapshot == null ? null : State.read(snapshot, classes), savedIds);
-        return to.isEmpty() ? checkSkips(readers) : move(readers);
+    private static List<String> itemsOf(String list) {
+        return list.isEmpty() ? List.of() : List.of(list.split(","));
+    }
+
+    public boolean isAsked() {
+        return !to.isEmpty() || !skips.isEmpty();
+    }
+
+    /** Answers with what it would do, and with the {@link #to} that does just that. Throws {@link SeekRefused}. */
+    public Map<String, Object> check(JobInput input) throws IOException {
+        skip(input);
+        if (!to.isEmpty() && (isShown || input.snapshot != null)) {
+            move(input);
+        } else if (isShown) {
+            showSkips();
+        }
+        return Map.of("statements", lines, "seek", to.equals(OLDEST) ? "" : spellMoves(input));
     }
 
     /** Has the job start from the new positions. Throws {@link SeekRefused}. */
-    public void start(StreamGraph graph, Configuration config, ClassLoader classes) throws IOException {
+    public void start(JobInput input, Configuration config) throws IOException {
+        skip(input);
         if (to.isEmpty()) {
             return;
         }
-        String snapshot = SavepointRestoreSettings.fromConfiguration(config).getRestorePath();
-        CheckpointMetadata metadata = snapshot == null ? null : State.readExactly(snapshot, classes);
-        List<String> lines = move(readersOf(graph, metadata, Map.of()));
+        move(input);
         config.set(
                 StateRecoveryOptions.SAVEPOINT_PATH,
-                SnapshotView.writeBeside(snapshot, metadata, Digest.of(snapshot, lines)));
-        graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(config));
+                SnapshotView.writeBeside(input.snapshot, input.readMetadata(), Digest.of(input.snapshot, lines)));
+        input.graph.setSavepointRestoreSettings(SavepointRestoreSettings.fromConfiguration(config));
         LoggerFactory.getLogger(Seek.class)
-                .info("The job starts from other positions than {} has: {}", snapshot, lines);
+                .info("The job starts from other positions than {} has: {}", input.snapshot, lines);
     }
 
-    /** Takes {@code StateGuard.savedIds}. At a start, the guard has already moved the state to the graph's ids. */
-    private static List<Reader> readersOf(StreamGraph graph, CheckpointMetadata metadata, Map<String, String> savedIds)
-            throws IOException {
-        Map<String, OperatorState> states = new HashMap<>();
-        if (metadata != null) {
-            metadata.getOperatorStates()
-                    .forEach(state -> states.put(state.getOperatorID().toHexString(), state));
-        }
-        Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
-        List<Reader> readers = new ArrayList<>();
-        for (StreamNode node : Outline.nodesOf(graph)) {
-            if (node.getInEdges().isEmpty()) {
-                String id = StringUtils.byteToHexString(ids.get(node.getId()));
-                readers.add(new Reader(
-                        node, states.getOrDefault(node.getUserHash(), states.get(savedIds.getOrDefault(id, id)))));
+    /** Adds the skips to the pasts of their readers. */
+    public void skip(JobInput input) throws SeekRefused {
+        for (String item : input.remembers ? List.<String>of() : done) {
+            try {
+                assign(new Place(item), input);
+            } catch (SeekRefused e) {
+                LoggerFactory.getLogger(Seek.class).warn("An earlier skip has ended: {}", e.getMessage());
             }
+        }
+        for (String item : skips) {
+            if (item.equals(NONE)) {
+                forget(input);
+            } else {
+                assign(new Place(item), input);
+            }
+        }
+        skipped.forEach((reader, records) -> {
+            reader.confirm(records.topics());
+            reader.past.skipped.addAll(records);
+        });
+    }
+
+    private void forget(JobInput input) {
+        input.readers.stream()
+                .filter(reader -> !reader.past.findLeftOut().isEmpty())
+                .map(reader -> "Source " + reader.title() + " forgets its skips: "
+                        + reader.past.describe(reader.prefix).get("places"))
+                .distinct()
+                .forEach(lines::add);
+        lines.add(
+                lines.isEmpty()
+                        ? "The job remembers no skip"
+                        : "Its state stays as it is. A replay or a seek back reads these records");
+        input.forgetSkips();
+    }
+
+    /** At a start, a place that no source reads can be meant for a later job of the program. */
+    private void assign(Place place, JobInput input) throws SeekRefused {
+        List<Reader> readers = input.readers.stream()
+                .filter(reader -> place.source.isEmpty() || reader.name.equals(place.source))
+                .filter(reader -> place.topic.isEmpty() || reader.mayRead(place.topic))
+                .collect(Collectors.toList());
+        if (readers.isEmpty()) {
+            if (isShown || !place.source.isEmpty() && !input.readers.isEmpty()) {
+                throw refuseUnknown((place.source.isEmpty() ? "" : place.source + "/") + place.topic, input);
+            }
+            return;
+        }
+        Set<String> topics = place.topic.isEmpty() ? Reader.findTopicsOf(readers) : Set.of(place.topic);
+        if (topics.size() != 1) {
+            String read = topics.isEmpty() ? "topics by a pattern" : "the topics " + String.join(", ", topics);
+            throw new SeekRefused("the job reads " + read + ", so write TOPIC:" + place);
+        }
+        String topic = topics.iterator().next();
+        if (countServers(readers) > 1) {
+            String first = "/" + topic + ":" + place.partition + ":" + place.firstOffset();
+            throw new SeekRefused("the job reads topic " + topic + " at several addresses of Kafka, so write "
+                    + join(readers.stream().map(reader -> reader.name + first), " or "));
+        }
+        readers.forEach(
+                reader -> skipped.computeIfAbsent(reader, any -> new Records()).add(topic, place));
+    }
+
+    private void showSkips() throws SeekRefused {
+        Map<String, List<Reader>> byName = skipped.keySet().stream()
+                .collect(Collectors.groupingBy(reader -> reader.name, TreeMap::new, Collectors.toList()));
+        for (List<Reader> readers : byName.values()) {
+            Map<String, Long> last = new HashMap<>();
+            readers.forEach(reader -> reader.readPositions().forEach((key, at) -> last.merge(key, at, Math::min)));
+            Reader first = readers.get(0);
+            for (String line : first.source.checkSkips(skipped.get(first), last)) {
+                lines.add("Source " + first.title() + ", " + line);
+            }
+        }
+    }
+
+    private void move(JobInput input) throws IOException {
+        List<Reader> readers = choose(input);
+        Set<String> all = Reader.findTopicsOf(readers);
+        for (Reader reader : readers) {
+            Set<String> own = reader.findTopics();
+            String places = join(Stream.of(to.split(",")).filter(item -> !isOfOthers(item, own, all)), ",");
+            if (places.isEmpty()) {
+                continue;
+            }
+            List<Move> made = reader.source.move(reader.title(), places, input.readState(reader.savedId), moves, lines);
+            reader.confirm(own);
+            made.forEach(reader.past::note);
+            moves.addAll(made);
+        }
+        input.forgetPositions();
+        for (Reader reader : readers) {
+            long ahead = reader.findSkipsAhead().count();
+            if (ahead > 0) {
+                lines.add("Source " + reader.title() + " still leaves out the records that were skipped: " + ahead);
+            }
+        }
+    }
+
+    private static boolean isOfOthers(String item, Set<String> ownTopics, Set<String> allTopics) {
+        String topic = item.contains(":") ? new Place(item).topic : "";
+        return allTopics.contains(topic) && !ownTopics.contains(topic);
+    }
+
+    private List<Reader> choose(JobInput input) throws SeekRefused {
+        String name = source.isEmpty() && to.contains(":") ? new Place(to.split(",")[0]).topic : source;
+        List<Reader> readers = input.readers.stream()
+                .filter(reader -> name.isEmpty()
+                        || reader.name.equals(name)
+                        || reader.title().equals(name))
+                .collect(Collectors.toList());
+        if (readers.isEmpty()) {
+            readers = input.readers.stream()
+                    .filter(reader -> reader.mayRead(name))
+                    .collect(Collectors.toList());
+        }
+        if (readers.isEmpty()) {
+            throw refuseUnknown(name, input);
+        }
+        boolean areSeveral = readers.stream().map(Reader::describe).distinct().count() > 1;
+        if (source.isEmpty() && areSeveral || countServers(readers) > 1) {
+            throw new SeekRefused("the job has several sources of Kafka. Choose one by its name with --source: "
+                    + join(readers.stream().map(Reader::describe), ", "));
         }
         return readers;
     }
 
-    private List<String> move(List<Reader> all) throws SeekRefused {
-        List<Reader> readers =
-                choose(all, source.isEmpty() && to.contains(":") ? new Place(to.split(",")[0]).input : source);
-        if (source.isEmpty()
-                && readers.stream()
-                                .map(reader -> reader.name + reader.inputs)
-                                .distinct()
-                                .count()
-                        > 1) {
-            throw new SeekRefused("the job has several sources of Kafka. Choose a name or a topic with --source: "
-                    + namesOf(readers));
-        }
-        List<String> lines = new ArrayList<>();
-        for (Reader reader : readers) {
-            lines.addAll(reader.movable.move(reader.name, to));
-        }
-        return lines;
+    private static long countServers(List<Reader> readers) {
+        return readers.stream().map(reader -> reader.past.server).distinct().count();
     }
 
-    private List<String> checkSkips(List<Reader> all) throws SeekRefused {
-        List<String> lines = new ArrayList<>();
-        for (String skip : skips) {
-            Place place = new Place(skip);
-            List<MovableSource> readers = choose(all, place.input).stream()
-                    .map(reader -> reader.movable)
-                    .collect(Collectors.toList());
-            lines.add(readers.get(0).checkSkip(place, readers));
-        }
-        return lines;
-    }
-
-    /** The sources that can move, with a name or an input; all of them for the empty name. */
-    private static List<Reader> choose(List<Reader> all, String name) throws SeekRefused {
-        List<Reader> named = all.stream()
-                .filter(reader -> name.isEmpty() || reader.name.equals(name))
+    private static SeekRefused refuseUnknown(String name, JobInput input) {
+        List<String> others = input.graph.getStreamNodes().stream()
+                .filter(node -> node.getInEdges().isEmpty())
+                .filter(node -> input.readers.stream().noneMatch(reader -> reader.node == node))
+                .map(SourceNames::titleOf)
+                .sorted()
                 .collect(Collectors.toList());
-        if (named.isEmpty()) { // one with a pattern knows no input until it has saved
-            named = all.stream()
-                    .filter(reader -> reader.inputs.contains(name) || reader.movable != null && reader.inputs.isEmpty())
-                    .collect(Collectors.toList());
+        if (name.isEmpty() || others.contains(name)) {
+            return new SeekRefused("only Flink's KafkaSource can be moved, and this is another kind: "
+                    + (name.isEmpty() ? join(others.stream(), ", ") : name));
         }
-        List<Reader> movable =
-                named.stream().filter(reader -> reader.movable != null).collect(Collectors.toList());
-        if (named.isEmpty()) {
-            throw new SeekRefused("the job has no source or topic " + name + ". Its sources are: " + namesOf(all));
-        } else if (movable.isEmpty()) {
-            throw new SeekRefused("only Flink's KafkaSource can be moved, and this is another kind: " + namesOf(named));
-        }
-        return movable;
+        return new SeekRefused("the job has no source or topic " + name + ". Its sources are: "
+                + join(Stream.concat(input.readers.stream().map(Reader::describe), others.stream()), ", "));
     }
 
-    private static String namesOf(List<Reader> readers) {
-        return readers.stream()
-                .map(reader -> reader.name + (reader.inputs.isEmpty() ? "" : " " + reader.inputs))
-                .distinct()
-                .collect(Collectors.joining(", "));
+    /** The job reads on until it stops, so a partition that was not shown to go back gets a plus sign. */
+    private String spellMoves(JobInput input) {
+        boolean hasOneTopic = Reader.findTopicsOf(input.readers).size() == 1;
+        Map<String, String> targets = new LinkedHashMap<>();
+        for (Move move : moves) {
+            String key = hasOneTopic ? move.key.substring(move.key.indexOf(':') + 1) : move.key;
+            if (move.target < move.from) {
+                targets.put(move.key, key + ":" + move.target);
+            } else {
+                targets.putIfAbsent(move.key, key + ":" + move.target + "+");
+            }
+        }
+        return String.join(",", targets.values());
+    }
+
+    private static String join(Stream<String> words, String between) {
+        return words.distinct().collect(Collectors.joining(between));
     }
 }

@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher.connectors;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.flink.configuration.Configuration;
@@ -53,8 +54,13 @@ public interface SourceConnector extends Connector {
         return false;
     }
 
-    /** Can a seek move it? Takes the same objects as {@link #watchPosition}, and the source's state, or null if it has none. */
-    default Optional<MovableSource> openForSeek(Object part, OperatorState state) throws IOException {
+    /** Can a seek move it? Takes the same objects as {@link #watchPosition}. */
+    default Optional<MovableSource> openForSeek(Object part) {
+        return Optional.empty();
+    }
+
+    /** Where is such a source? Takes its state, or null. The answer has the next offset of each TOPIC:PARTITION that has one. */
+    default Optional<Map<String, Long>> readPositions(OperatorState state) throws IOException {
         return Optional.empty();
     }
 

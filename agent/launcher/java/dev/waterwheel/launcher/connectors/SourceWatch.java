@@ -35,6 +35,7 @@ public final class SourceWatch {
     /** The job is down while a restore waits. */
     private static final Duration RESTORE_WAITS = Duration.ofSeconds(5);
 
+    private static final Duration STOP_WAITS = Duration.ofSeconds(5);
     private static final Duration TOOL_WAITS = Duration.ofSeconds(3);
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(30);
     private static final Duration BETWEEN_FIRST_LOOKS = Duration.ofSeconds(5);
@@ -110,7 +111,8 @@ public final class SourceWatch {
     }
 
     /** Takes a job before it starts. */
-    public static void expect(StreamGraph graph, Configuration config, String checkpoints, ClassLoader classes) {
+    public static void expect(JobInput input, Configuration config, String checkpoints, ClassLoader classes) {
+        StreamGraph graph = input.graph;
         try {
             Map<Integer, byte[]> hashes = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
             Map<String, AskedSource> all = new LinkedHashMap<>();
@@ -121,6 +123,7 @@ public final class SourceWatch {
                             String id = StringUtils.byteToHexString(hashes.get(node.getId()));
                             source.tell("vertex", id);
                             source.tell("operator", node.getOperatorName());
+                            input.watch(node).ifPresent(source::remember);
                             all.put(node.getUserHash() == null ? id : node.getUserHash(), source);
                         });
             }
@@ -168,6 +171,38 @@ public final class SourceWatch {
             first.addAll(source.isAskedFirst() ? List.of(thread) : List.of());
         });
         return first;
+    }
+
+    /** Gives the sources a moment to note what their saved positions will need, and no later run can find out. */
+    public static void beforeStop(JobID job) throws InterruptedException {
+        SourceWatch of = OF_JOBS.get(job);
+        if (of != null) {
+            of.sources.values().forEach(AskedSource::hurry);
+            of.start(() -> of.sources.values().forEach(of::noteBeforeStop)).join(STOP_WAITS.toMillis());
+        }
+    }
+
+    private void noteBeforeStop(AskedSource source) {
+        try {
+            if (source.owesNote()) {
+                awaitAnswer(source);
+                source.noteBeforeStop(numberOf(newest), job.classes);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | LinkageError e) {
+            source.logSilence(e);
+        }
+    }
+
+    private void awaitAnswer(AskedSource source) throws InterruptedException {
+        Thread thread;
+        synchronized (this) {
+            thread = asking.get(source);
+        }
+        if (thread != null) {
+            thread.join();
+        }
     }
 
     public static void noteCheckpoint(JobID job, CompletedCheckpoint checkpoint) {

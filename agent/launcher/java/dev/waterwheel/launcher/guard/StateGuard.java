@@ -45,7 +45,7 @@ public final class StateGuard {
     private final List<String> command;
     private final Consent consent;
 
-    /** After a check: under which id the snapshot has the state of each operator, by the operator's id. */
+    /** After a check or a start: under which id the snapshot has the state of each operator, by the operator's id. */
     public final Map<String, String> savedIds = new HashMap<>();
 
     /** Takes the run's configuration, and the entry class followed by the arguments. */
@@ -107,6 +107,7 @@ public final class StateGuard {
         }
         if (comparison != null) {
             comparison.refuseUnlessAccepted();
+            comparison.restored().forEach((state, operator) -> savedIds.put(operator.id, state.id));
             String path = pathToRestore(restore.getRestorePath(), metadata, comparison, now);
             boolean drops =
                     restore.allowNonRestoredState() || !comparison.accepted().isEmpty();

@@ -4,6 +4,7 @@ import java.io.Serializable;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
@@ -92,9 +93,24 @@ public final class Records implements Serializable {
     }
 
     public boolean contains(String topic, int partition, long offset) {
-        TreeMap<Long, Long> own = ranges.get(keyOf(topic, partition));
-        Map.Entry<Long, Long> range = own == null ? null : own.floorEntry(offset);
-        return range != null && offset < range.getValue();
+        return findNext(keyOf(topic, partition), offset) == offset;
+    }
+
+    /** The first of its offsets in a partition from one on, or Long.MAX_VALUE. */
+    public long findNext(String key, long offset) {
+        TreeMap<Long, Long> own = ranges.getOrDefault(key, new TreeMap<>());
+        Map.Entry<Long, Long> before = own.floorEntry(offset);
+        if (before != null && offset < before.getValue()) {
+            return offset;
+        }
+        return Objects.requireNonNullElse(own.higherKey(offset), Long.MAX_VALUE);
+    }
+
+    /** Those of one partition. */
+    public Records select(String key) {
+        Records own = new Records();
+        ranges.getOrDefault(key, new TreeMap<>()).forEach((from, until) -> own.addRange(key, from, until));
+        return own;
     }
 
     /** Those at or after the position of their partition. A partition without a position keeps all. */

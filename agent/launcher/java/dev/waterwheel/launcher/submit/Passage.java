@@ -1,6 +1,7 @@
 package dev.waterwheel.launcher.submit;
 
 import dev.waterwheel.launcher.connectors.Claims;
+import dev.waterwheel.launcher.connectors.JobInput;
 import dev.waterwheel.launcher.guard.StateGuard;
 import dev.waterwheel.launcher.state.StateOptions;
 import dev.waterwheel.launcher.tool.Answer;
@@ -27,6 +28,9 @@ final class Passage {
 
     /** Whether {@link FirstCheckpoints} are to follow the submission. */
     boolean checkpointsEarly;
+
+    /** Null in a check. */
+    JobInput input;
 
     /** Null in a check. */
     Submitter submitter;

@@ -8,6 +8,7 @@ import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
 import dev.waterwheel.launcher.connectors.Claims;
 import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.JobInput;
 import dev.waterwheel.launcher.connectors.Seek;
 import dev.waterwheel.launcher.connectors.SourceWatch;
 import dev.waterwheel.launcher.fence.FenceSetup;
@@ -28,6 +29,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 
 /**
  * The steps that each job passes on its way to Flink, in their order: in its own Flink or a shared one, as SQL, a jar or Python. A
@@ -39,16 +41,19 @@ public enum Step {
     /** Decides which operator takes which state. */
     GUARD(job -> job.guard.start(job.graph, job.config, job.classes), Step::checkState),
     KEY_GROUPS(job -> KeyGroups.choose(job.graph, job.config, job.classes), Step::checkKeyGroups),
-    SEEK(job -> new Seek(job.config).start(job.graph, job.config, job.classes), Step::checkSeek),
+    /** Gives each source its past, does the seek that is open, and saves what comes of both. */
+    SEEK(Step::startSeek, Step::checkSeek),
     /** Refuses a snapshot whose format the job cannot read, and records the job's own. */
     FORMAT(Step::admitFormat, job -> CompareOptions.noteChecked(job.checkpoints, job.stateOptions())),
     /** Judges the sinks, and gives the job its fence and its state backend. */
     FENCE(job -> FenceSetup.attach(job.graph, job.config, job.checkpoints, job.classes), Step::checkFence),
     WARM_UP(Step::planFirstCheckpoints, job -> Preparation.noteChecked(job.graph)),
     OUTLINE(job -> Outline.attach(job.graph)),
+    /** Has the sources leave out what was skipped, and keeps those that were moved back from jumping to the end. */
+    PAST(Step::attachPast, job -> {}),
     /** Watches whether the sources have their positions. A check has no position yet. */
-    SOURCES(job -> SourceWatch.expect(job.graph, job.config, job.checkpoints, job.classes), job -> {}),
-    /** Names the record at which a job fails, and skips those that a person has chosen. */
+    SOURCES(job -> SourceWatch.expect(job.input, job.config, job.checkpoints, job.classes), job -> {}),
+    /** Names the record at which a job fails. */
     RECORDS(job -> Connectors.SOURCES.forEach(source -> source.watchRecords(job.graph, job.config, job.classes))),
     COMMITS(Step::watchCommits);
 
@@ -91,8 +96,7 @@ public enum Step {
 
     /** A job of the old DataSet API has no graph for the steps. It may run without them, but a seek would do nothing. */
     static void passNone(Configuration config) throws SeekRefused {
-        Seek seek = new Seek(config);
-        if (!seek.to.isEmpty() || !seek.skips.isEmpty()) {
+        if (new Seek(config).isAsked()) {
             throw new SeekRefused("a program of the DataSet API has no source that can be moved");
         }
     }
@@ -136,15 +140,37 @@ public enum Step {
         }
     }
 
+    private static void startSeek(Passage job) throws IOException {
+        Seek seek = new Seek(job.config);
+        String snapshot = SavepointRestoreSettings.fromConfiguration(job.config).getRestorePath();
+        job.input = new JobInput(job.graph, snapshot, job.classes);
+        job.input.findStates(Map.of());
+        job.input.inherit(seek.newest, job.guard.savedIds);
+        seek.start(job.input, job.config);
+        job.input.save(job.checkpoints);
+    }
+
     private static void checkSeek(Passage job) throws IOException {
         Seek seek = new Seek(job.config);
-        boolean movesState = !seek.to.isEmpty() && job.snapshot != null;
-        if (seek.isShown || movesState) {
-            List<String> lines = seek.check(job.graph, job.snapshot, job.guard.savedIds, job.classes);
+        if (seek.isAsked()) {
+            JobInput input = new JobInput(job.graph, job.snapshot, job.classes);
+            input.findStates(job.guard.savedIds);
+            input.inherit(seek.newest, Map.of());
+            Map<String, Object> answer = seek.check(input);
             if (seek.isShown) {
-                job.answerWith(Map.of("statements", lines));
+                job.answerWith(answer);
             }
         }
+    }
+
+    /** A later job of the program has no past, and skips only what the agent names. */
+    private static void attachPast(Passage job) throws IOException {
+        if (job.input == null) {
+            job.input = new JobInput(job.graph, null, job.classes);
+            job.input.inherit("", Map.of());
+            new Seek(job.config).skip(job.input);
+        }
+        job.input.attach(job.config);
     }
 
     private static void admitFormat(Passage job) throws IOException {

@@ -13,7 +13,8 @@ class RecordsTest {
         Records records = Records.parse("eu/pay:0:12,pay:1:7,pay:0:20-29+10+30+11");
         assertEquals("eu/pay:0:10-12+20-30,eu/pay:1:7", records.toText("eu/"));
         assertEquals(15, records.count());
-        assertEquals("pay:0:25-30,pay:1:7", records.aheadOf(Map.of("pay:0", 25L)).toString());
+        assertEquals(
+                "pay:0:25-30,pay:1:7", records.aheadOf(Map.of("pay:0", 25L)).toString());
     }
 
     @Test

@@ -19,9 +19,11 @@ import java.net.URL;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.metadata.CheckpointMetadata;
@@ -88,8 +90,16 @@ public final class KafkaConnector implements SourceConnector, SinkConnector {
     }
 
     @Override
-    public Optional<MovableSource> openForSeek(Object part, OperatorState state) throws IOException {
-        return isSource(part) ? Optional.of(new TopicSeek(part, state)) : Optional.empty();
+    public Optional<MovableSource> openForSeek(Object part) {
+        return isSource(part) ? Optional.of(new TopicSeek(part)) : Optional.empty();
+    }
+
+    @Override
+    public Optional<Map<String, Long>> readPositions(OperatorState state) throws IOException {
+        return Optional.of(new SavedSplits(state)
+                .partitions.stream()
+                        .filter(partition -> partition.saved >= 0)
+                        .collect(Collectors.toMap(SeekPlan.Partition::key, partition -> partition.saved, Math::min)));
     }
 
     @Override

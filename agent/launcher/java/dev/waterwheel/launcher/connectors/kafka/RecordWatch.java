@@ -8,7 +8,7 @@ import static dev.waterwheel.internals.KafkaMembers.RECORD_TOPIC;
 
 import dev.waterwheel.internals.Fields;
 import dev.waterwheel.launcher.RecordFailed;
-import dev.waterwheel.launcher.connectors.Seek;
+import dev.waterwheel.launcher.connectors.SourceNames;
 import dev.waterwheel.launcher.jars.Jars;
 import java.io.Serializable;
 import java.lang.reflect.InvocationHandler;
@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ConfigurationUtils;
 import org.apache.flink.streaming.api.graph.StreamGraph;
@@ -31,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stands before the deserializer of a Kafka source, which also calls each operator up to the first shuffle. It names the record at
- * which they fail, and leaves out those that a person has chosen. A task that needs neither gets the bare deserializer.
+ * which they fail. The first attempt of a task gets the bare deserializer.
  */
 final class RecordWatch implements InvocationHandler, Serializable {
     private static final long serialVersionUID = 1;
@@ -42,32 +41,25 @@ final class RecordWatch implements InvocationHandler, Serializable {
     @SuppressWarnings("serial") // each deserializer is serializable
     private final Object format;
 
-    private final Set<String> skips;
-    private final long[] skippedOffsets;
+    /** See {@link SourceNames#prefixOf}. */
+    private final String prefix;
+
     private final Map<String, String> linesOfCode;
     private final boolean restartsTasks;
-
-    private transient Function<Object, Long> offsetOf;
 
     /** Java calls this on a proxy that it has read. */
     public interface Resolving {
         Object readResolve();
     }
 
-    private RecordWatch(Object format, Set<String> skips, Map<String, String> linesOfCode, boolean restartsTasks) {
+    private RecordWatch(Object format, String prefix, Map<String, String> linesOfCode, boolean restartsTasks) {
         this.format = format;
-        this.skips = skips;
+        this.prefix = prefix;
         this.linesOfCode = linesOfCode;
         this.restartsTasks = restartsTasks;
-        skippedOffsets = skips.stream()
-                .mapToLong(skip -> new Seek.Place(skip).offset)
-                .sorted()
-                .toArray();
     }
 
-    /** Only a job that has to skip records depends on this. */
     static void attach(StreamGraph graph, Configuration config, ClassLoader classes) {
-        Set<String> skips = Set.copyOf(new Seek(config).skips);
         Map<String, String> linesOfCode =
                 ConfigurationUtils.getPrefixedKeyValuePairs(LINES_OF_CODE, graph.getJobConfiguration());
         boolean restartsTasks = !config.getString("restart-strategy.type", "").matches("(?i)none|off|disable");
@@ -79,15 +71,13 @@ final class RecordWatch implements InvocationHandler, Serializable {
                 if (!found.isEmpty()) {
                     Object kafka = found.get(0);
                     Jars.addLauncher(config);
-                    RecordWatch watch = new RecordWatch(RECORD_FORMAT.get(kafka), skips, linesOfCode, restartsTasks);
+                    RecordWatch watch = new RecordWatch(
+                            RECORD_FORMAT.get(kafka), SourceNames.prefixOf(graph, node), linesOfCode, restartsTasks);
                     Class<?>[] types = {DESERIALIZE.ownerIn(classes), Resolving.class};
                     RECORD_FORMAT.set(kafka, Proxy.newProxyInstance(classes, types, watch));
                 }
             }
         } catch (RuntimeException | LinkageError e) {
-            if (!skips.isEmpty()) {
-                throw e;
-            }
             LoggerFactory.getLogger(RecordWatch.class).warn("A record that stops this job will not be named", e);
         }
     }
@@ -96,13 +86,9 @@ final class RecordWatch implements InvocationHandler, Serializable {
     public Object invoke(Object proxy, Method method, Object[] args) throws Throwable {
         if (method.getDeclaringClass() == Resolving.class) {
             boolean isFirstAttempt = Thread.currentThread().getName().endsWith(")#0");
-            return isFirstAttempt && restartsTasks && skips.isEmpty() ? format : proxy;
+            return isFirstAttempt && restartsTasks ? format : proxy;
         }
         boolean readsARecord = method.getName().equals(DESERIALIZE.name);
-        if (readsARecord && isSkipped(args[0])) {
-            LoggerFactory.getLogger(RecordWatch.class).warn("Record {} is skipped, as requested", placeOf(args[0]));
-            return null;
-        }
         try {
             return method.invoke(format, args);
         } catch (InvocationTargetException e) {
@@ -113,20 +99,9 @@ final class RecordWatch implements InvocationHandler, Serializable {
         }
     }
 
-    private boolean isSkipped(Object record) {
-        if (skips.isEmpty()) {
-            return false;
-        }
-        offsetOf = offsetOf == null ? RECORD_OFFSET.getterIn(record.getClass()) : offsetOf;
-        if (Arrays.binarySearch(skippedOffsets, offsetOf.apply(record)) < 0) {
-            return false;
-        }
-        String place = placeOf(record);
-        return skips.contains(place) || skips.contains(place.substring(place.indexOf(':') + 1));
-    }
-
-    private static String placeOf(Object record) {
-        return RECORD_TOPIC.call(record) + ":" + RECORD_PARTITION.call(record) + ":" + RECORD_OFFSET.call(record);
+    private String placeOf(Object record) {
+        return prefix + RECORD_TOPIC.call(record) + ":" + RECORD_PARTITION.call(record) + ":"
+                + RECORD_OFFSET.call(record);
     }
 
     /** Of the innermost generated code that has failed. */

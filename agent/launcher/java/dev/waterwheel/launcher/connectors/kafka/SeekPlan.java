@@ -2,9 +2,12 @@ package dev.waterwheel.launcher.connectors.kafka;
 
 import dev.waterwheel.launcher.SeekRefused;
 import dev.waterwheel.launcher.connectors.Seek;
+import dev.waterwheel.launcher.input.Move;
+import dev.waterwheel.launcher.input.Place;
+import dev.waterwheel.launcher.input.Records;
+import dev.waterwheel.launcher.input.SourcePast;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,14 +18,13 @@ import java.util.stream.Collectors;
 
 /** Decides where each partition of one source goes, and says what that means for its records. It is pure. */
 final class SeekPlan {
-    static final String OLDEST = "oldest";
-    static final String NEWEST = "newest";
-
     /** The mark of Flink's connector for a split that will begin at the oldest record. */
     private static final long AT_OLDEST = -2;
 
     /** By the name of each partition that moves. */
     final Map<String, Long> targets = new TreeMap<>();
+
+    final List<Move> moves = new ArrayList<>();
 
     /** For people: the sums, then each partition. */
     final List<String> lines = new ArrayList<>();
@@ -53,6 +55,10 @@ final class SeekPlan {
             return topic + "-" + number;
         }
 
+        String key() {
+            return Records.keyOf(topic, number);
+        }
+
         String range() {
             return first == end ? "no records, and ends at offset " + end : "the offsets " + first + " to " + (end - 1);
         }
@@ -63,16 +69,19 @@ final class SeekPlan {
         }
     }
 
-    /** Takes {@link Seek#to}. */
-    SeekPlan(String to, List<Partition> partitions) throws SeekRefused {
+    /** Takes {@link Seek#to}, and the moves of other readers. Kafka may have told them an earlier end, and all go to one offset. */
+    SeekPlan(String to, List<Partition> partitions, List<Move> others) throws SeekRefused {
         if (to.contains(":")) {
             for (String named : to.split(",")) {
-                Seek.Place place = new Seek.Place(named);
-                targets.put(find(place, partitions, 0).name(), place.offset);
+                Place place = new Place(named);
+                Partition partition = find(place, partitions);
+                targets.put(partition.name(), targetOf(place, partition));
             }
         } else {
+            Map<String, Long> decided =
+                    others.stream().collect(Collectors.toMap(move -> move.key, move -> move.target, Math::min));
             for (Partition partition : partitions) {
-                targets.put(partition.name(), targetOf(to, partition));
+                targets.put(partition.name(), decided.getOrDefault(partition.key(), targetOf(to, partition)));
             }
         }
         long skipped = 0;
@@ -84,6 +93,9 @@ final class SeekPlan {
             skipped += Math.max(distance, 0);
             repeated += Math.max(-distance, 0);
             lines.add(partition + ": " + course(from, target));
+            if (targets.containsKey(partition.name())) {
+                moves.add(new Move(partition.key(), from, target, partition.end));
+            }
         }
         lines.add(0, records(skipped) + " skipped, " + records(repeated) + " counted again");
     }
@@ -103,8 +115,8 @@ final class SeekPlan {
     }
 
     private static long targetOf(String to, Partition partition) throws SeekRefused {
-        if (to.equals(OLDEST) || to.equals(NEWEST)) {
-            return to.equals(OLDEST) ? partition.first : partition.end;
+        if (to.equals(Seek.OLDEST) || to.equals(Seek.NEWEST)) {
+            return to.equals(Seek.OLDEST) ? partition.first : partition.end;
         }
         long time = Long.parseLong(to);
         if (partition.first > 0 && time < partition.oldestTime) {
@@ -115,33 +127,63 @@ final class SeekPlan {
         return partition.atTime < 0 ? partition.end : partition.atTime;
     }
 
-    /** What leaving out one record does. */
-    static String ofSkip(Seek.Place place, List<Partition> partitions) throws SeekRefused {
-        Partition partition = find(place, partitions, 1);
-        if (place.offset < partition.saved) {
-            throw new SeekRefused("the job has already read offset " + place.offset + " of " + partition
-                    + ". It is at offset " + partition.saved);
+    /** Retention can pass an offset that was shown while the job waits. The watch of the source then tells what is lost. */
+    private static long targetOf(Place place, Partition partition) throws SeekRefused {
+        long offset = place.firstOffset();
+        if (offset > partition.end || offset < partition.first && !place.isOnlyForward()) {
+            throw refuseOffset(partition, offset);
         }
-        return partition + ": the record at offset " + place.offset + " is skipped, and all others count";
+        return place.isOnlyForward() ? Math.max(offset, partition.saved) : offset;
     }
 
-    /** The partition must have so many records from the place on. */
-    private static Partition find(Seek.Place place, List<Partition> partitions, int records) throws SeekRefused {
+    /** What leaving out some records does, for each of their partitions. */
+    static List<String> describeSkips(Records all, List<Partition> partitions) throws SeekRefused {
+        List<String> lines = new ArrayList<>();
+        for (Partition partition : partitions) {
+            Records own = all.select(partition.key());
+            for (long offset : List.of(own.firstIn(partition.key()), own.lastIn(partition.key()))) {
+                if (offset < partition.first || offset >= partition.end) {
+                    throw refuseOffset(partition, offset);
+                }
+            }
+            Records ahead = own.aheadOf(Map.of(partition.key(), partition.saved));
+            own.removeRange(partition.key(), partition.saved, Long.MAX_VALUE);
+            if (!ahead.isEmpty()) {
+                lines.add(partition + ": " + name(ahead, partition) + (ahead.count() == 1 ? " is" : " are")
+                        + " skipped, and all others count");
+            }
+            if (!own.isEmpty()) {
+                lines.add(partition + ": the job has already read " + name(own, partition)
+                        + ". Its state stays as it is, and only a replay or a seek back skips that");
+            }
+        }
+        return lines;
+    }
+
+    private static String name(Records own, Partition partition) {
+        String offsets =
+                SourcePast.listSome(own, "").replace(partition.key() + ":", "").replace("+", ", ");
+        return own.count() == 1
+                ? "the record at offset " + offsets
+                : records(own.count()) + " at the offsets " + offsets;
+    }
+
+    private static SeekRefused refuseOffset(Partition partition, long offset) {
+        return new SeekRefused(partition + " has no offset " + offset + ". It has " + partition.range());
+    }
+
+    private static Partition find(Place place, List<Partition> partitions) throws SeekRefused {
         Set<String> topics =
                 partitions.stream().map(partition -> partition.topic).collect(Collectors.toCollection(TreeSet::new));
-        if (place.input.isEmpty() && topics.size() > 1) {
+        if (place.topic.isEmpty() && topics.size() > 1) {
             throw new SeekRefused(
                     "the job reads the topics " + String.join(", ", topics) + ", so write TOPIC:" + place);
         }
-        Partition found = partitions.stream()
+        return partitions.stream()
                 .filter(partition -> partition.number == place.partition)
-                .filter(partition -> place.input.isEmpty() || place.input.equals(partition.topic))
-                .min(Comparator.comparingLong(partition -> partition.saved))
+                .filter(partition -> place.topic.isEmpty() || place.topic.equals(partition.topic))
+                .findFirst()
                 .orElseThrow(() -> new SeekRefused(place + " is in no partition that the source reads. These are "
-                        + partitions.stream().map(Partition::name).distinct().collect(Collectors.joining(", "))));
-        if (place.offset < found.first || place.offset > found.end - records) {
-            throw new SeekRefused(found + " has no offset " + place.offset + ". It has " + found.range());
-        }
-        return found;
+                        + partitions.stream().map(Partition::name).collect(Collectors.joining(", "))));
     }
 }

@@ -42,9 +42,12 @@ final class Subscription {
         if (topics.isEmpty() || !(properties instanceof Properties)) {
             return Optional.empty();
         }
-        String servers = ((Properties) properties).getProperty("bootstrap.servers", "");
-        return Optional.of(
-                Digest.of(topics, new TreeSet<>(Arrays.asList(servers.trim().split("\\s*,\\s*")))));
+        return Optional.of(Digest.of(topics, listServers((Properties) properties)));
+    }
+
+    static Set<String> listServers(Properties client) {
+        return new TreeSet<>(
+                Arrays.asList(client.getProperty("bootstrap.servers", "").trim().split("\\s*,\\s*")));
     }
 
     /**

@@ -1,35 +1,74 @@
 package dev.waterwheel.launcher.connectors.kafka;
 
+import static dev.waterwheel.internals.ConnectorMembers.CONSUMER_SETTINGS;
+import static dev.waterwheel.internals.ConnectorMembers.FROM_EARLIEST;
+import static dev.waterwheel.internals.ConnectorMembers.STARTING_OFFSETS;
+
 import dev.waterwheel.launcher.SeekRefused;
 import dev.waterwheel.launcher.connectors.MovableSource;
-import dev.waterwheel.launcher.connectors.Seek;
+import dev.waterwheel.launcher.connectors.kafka.reading.JumpNotes;
+import dev.waterwheel.launcher.connectors.kafka.reading.RecordFilter;
+import dev.waterwheel.launcher.input.Move;
+import dev.waterwheel.launcher.input.Place;
+import dev.waterwheel.launcher.input.Records;
+import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.util.InstantiationUtil;
 
-/** Moves the saved offsets of one Kafka source. */
+/** Moves the saved offsets of one Kafka source, and leaves its records out. */
 final class TopicSeek implements MovableSource {
     private final Object source;
-    private final SavedSplits splits;
-    private final Set<String> topics = new TreeSet<>();
+    private final Set<String> topics;
+    private final String server;
 
-    TopicSeek(Object source, OperatorState state) throws IOException {
+    TopicSeek(Object source) {
         this.source = source;
-        splits = new SavedSplits(state);
-        splits.partitions.forEach(partition -> topics.add(partition.topic));
-        topics.addAll(Subscription.listedBy(source));
+        topics = new TreeSet<>(Subscription.listedBy(source));
+        server = Digest.of(Subscription.listServers(CONSUMER_SETTINGS.get(source)));
     }
 
     @Override
-    public Set<String> inputs() {
+    public Set<String> listTopics() {
         return topics;
     }
 
     @Override
-    public List<String> move(String name, String to) throws SeekRefused {
+    public String identifyServer() {
+        return server;
+    }
+
+    /** The connector's starts have no equals(), and their fields differ between its versions. */
+    @Override
+    public boolean beginsAtOldest() {
+        try {
+            Object oldest =
+                    FROM_EARLIEST.call(FROM_EARLIEST.ownerIn(source.getClass().getClassLoader()));
+            return Arrays.equals(
+                    InstantiationUtil.serializeObject(oldest),
+                    InstantiationUtil.serializeObject(STARTING_OFFSETS.get(source)));
+        } catch (IOException | RuntimeException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public Map<String, String> askTopicIds(Set<String> asked) {
+        return SeekOffsets.askIds(asked, source);
+    }
+
+    @Override
+    public List<Move> move(String name, String to, OperatorState state, List<Move> others, List<String> lines)
+            throws IOException {
+        SavedSplits splits = new SavedSplits(state);
         if (splits.partitions.isEmpty()) {
             throw new SeekRefused(
                     "source " + name + " has saved no position yet. Until it has, it begins where its own options say");
@@ -37,30 +76,33 @@ final class TopicSeek implements MovableSource {
             throw new SeekRefused("source " + name + " is in a replay. Wait until that has ended");
         }
         SeekOffsets.fill(splits.partitions, to.matches("\\d+") ? Long.parseLong(to) : -1, source);
-        SeekPlan plan = new SeekPlan(to, splits.partitions);
+        SeekPlan plan = new SeekPlan(to, splits.partitions, others);
         splits.move(plan.targets);
         plan.lines.set(0, "Source " + name + ": " + plan.lines.get(0));
-        return plan.lines;
+        lines.addAll(plan.lines);
+        return plan.moves;
     }
 
     @Override
-    public String checkSkip(Seek.Place place, List<MovableSource> readers) throws SeekRefused {
+    public List<String> checkSkips(Records records, Map<String, Long> positions) throws SeekRefused {
         List<SeekPlan.Partition> partitions = new ArrayList<>();
-        for (MovableSource reader : readers) {
-            if (reader instanceof TopicSeek) {
-                partitions.addAll(((TopicSeek) reader).askPartitions(place));
-            }
+        for (String key : records.keys()) {
+            Place place = new Place(key + ":0");
+            partitions.add(new SeekPlan.Partition(place.topic, place.partition, positions.getOrDefault(key, -1L)));
         }
-        return SeekPlan.ofSkip(place, partitions);
+        SeekOffsets.fill(partitions, -1, source);
+        return SeekPlan.describeSkips(records, partitions);
     }
 
-    private List<SeekPlan.Partition> askPartitions(Seek.Place place) throws SeekRefused {
-        List<SeekPlan.Partition> own = new ArrayList<>(splits.partitions);
-        if (own.isEmpty()) { // it has failed before its first checkpoint
-            (place.input.isEmpty() ? topics : Set.of(place.input))
-                    .forEach(topic -> own.add(new SeekPlan.Partition(topic, place.partition, -1)));
-        }
-        SeekOffsets.fill(own, -1, source);
-        return own;
+    @Override
+    public void leaveOut(Records records, Configuration config, ClassLoader classes) {
+        RecordFilter.attach(source, records, null, config, classes);
+    }
+
+    /** Flink would jump to the end or fail, as the source's own start implies. */
+    @Override
+    public void guardAgainstRetention(String checkpoints, String id, Configuration config, ClassLoader classes) {
+        CONSUMER_SETTINGS.<Properties>get(source).setProperty("auto.offset.reset", "earliest");
+        RecordFilter.attach(source, new Records(), new JumpNotes(checkpoints, id), config, classes);
     }
 }

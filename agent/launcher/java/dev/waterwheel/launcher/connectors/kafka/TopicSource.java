@@ -30,6 +30,8 @@ import dev.waterwheel.launcher.connectors.AskedSource;
 import dev.waterwheel.launcher.connectors.Restore;
 import dev.waterwheel.launcher.connectors.Unknown;
 import dev.waterwheel.launcher.connectors.WatchedJob;
+import dev.waterwheel.launcher.connectors.kafka.reading.JumpNotes;
+import dev.waterwheel.launcher.input.Place;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -60,7 +62,7 @@ final class TopicSource extends AskedSource {
     private static final Duration AFTER_THE_START = Duration.ofSeconds(3);
 
     /** What a broker before Kafka 2.8 gives as the id of each topic. */
-    private static final String NO_ID = "AAAAAAAAAAAAAAAAAAAAAA";
+    static final String NO_ID = "AAAAAAAAAAAAAAAAAAAAAA";
 
     private static final int LOOKS_FOR_RETENTION = 10;
 
@@ -88,11 +90,16 @@ final class TopicSource extends AskedSource {
     /** By partition: a position that a record is known to follow. */
     private final Map<String, Long> beforeRecord = new HashMap<>();
 
+    /** By partition: the first offset of the last jump that was judged. */
+    private final Map<String, Long> judgedJumps = new HashMap<>();
+
+    private final String checkpoints;
     private int looks;
 
     TopicSource(Object source, WatchedJob job) {
         notes = job.share(TopicNotes.class, () -> new TopicNotes(job.checkpoints));
         clients = job.share(WatchClients.class, () -> new WatchClients(job.classes));
+        checkpoints = job.checkpoints;
         client = clientOf(source);
         jumpsToEnd = "latest".equalsIgnoreCase(client.getProperty("auto.offset.reset", "latest"));
         topics.addAll(Subscription.listedBy(source));
@@ -127,8 +134,8 @@ final class TopicSource extends AskedSource {
     public void ask(Restore restore, ClassLoader classes) throws Exception {
         Map<String, Map<Integer, Long>> positions = positions(elements(restore.saved, "SourceReaderState"));
         topics.addAll(positions.keySet());
-        if (!jumpsToEnd || positions.isEmpty()) { // otherwise the end is wanted as the source finds it
-            Thread.sleep(AFTER_THE_START.toMillis());
+        if (!jumpsToEnd && !positions.isEmpty()) { // otherwise the end or the id is wanted as the source finds it
+            pause(AFTER_THE_START);
         }
         Object admin = connect(classes);
         try {
@@ -159,6 +166,36 @@ final class TopicSource extends AskedSource {
                 tellOf(gap);
             }
             tryRetention(admin, classes);
+            if (restore.saved == null && past != null && past.source.began.isEmpty()) {
+                noteBeginning(admin, classes);
+            }
+        } finally {
+            CLOSE_ADMIN.call(admin, Duration.ZERO);
+        }
+    }
+
+    /** A topic that does not exist yet has lost nothing, so a failure leaves no question open. */
+    private void noteBeginning(Object admin, ClassLoader classes) {
+        try {
+            if (sumOffsets(admin, EARLIEST, classes) > 0) {
+                past.noteBeginningAfterRetention();
+                tellPast();
+            }
+        } catch (Exception e) {
+            logSilence(e);
+        }
+    }
+
+    @Override
+    public boolean owesNote() {
+        return !ids.keySet().containsAll(topics);
+    }
+
+    @Override
+    public void noteBeforeStop(long checkpoint, ClassLoader classes) {
+        Object admin = connect(classes);
+        try {
+            askIds(admin, checkpoint);
         } finally {
             CLOSE_ADMIN.call(admin, Duration.ZERO);
         }
@@ -189,6 +226,28 @@ final class TopicSource extends AskedSource {
             noteEmptyOffsets(topic.getKey(), idleAmong(topic.getKey(), topic.getValue()));
         }
         notes.save();
+        if (past != null && !past.source.behind.isEmpty()) {
+            judgeJumps(admin);
+        }
+    }
+
+    /** Tells where retention has overtaken a source that was moved back. Each jump is judged once, soon after it. */
+    private void judgeJumps(Object admin) throws Exception {
+        Map<String, long[]> jumps = new JumpNotes(checkpoints, past.source.id).read();
+        jumps.entrySet().removeIf(jump -> Objects.equals(judgedJumps.get(jump.getKey()), jump.getValue()[0]));
+        Gap gap = new Gap();
+        for (Map.Entry<String, long[]> jump : jumps.entrySet()) {
+            Place place = new Place(jump.getKey() + ":0");
+            long first = offsets(admin, place.topic, Set.of(place.partition), EARLIEST, clients.classes)
+                    .get(place.partition);
+            gap.addJump(place.topic, place.partition, jump.getValue()[0], jump.getValue()[1], first);
+        }
+        jumps.forEach((key, jump) -> judgedJumps.put(key, jump[0]));
+        if (gap.hasRecord) {
+            tellGap("Retention", String.join(", ", gap.topics), gap.positions, gap.deleted, 0);
+        } else if (gap.deleted > 0) {
+            tellSuspicion("FewOffsets", String.join(", ", gap.topics), gap.positions, gap.deleted);
+        }
     }
 
     /** Tells and returns the topics that were created again: since the last question, or since their restored offsets were saved. */
@@ -301,20 +360,24 @@ final class TopicSource extends AskedSource {
     long end(ClassLoader classes) throws Exception {
         Object admin = connect(classes);
         try {
-            long sum = 0;
-            Object described = ALL_TOPICS.call(DESCRIBE_TOPICS.call(admin, new ArrayList<>(topics)));
-            for (Object topic : await(described).values()) {
-                int count = ((List<?>) PARTITIONS.call(topic)).size();
-                Set<Integer> partitions = IntStream.range(0, count).boxed().collect(Collectors.toSet());
-                for (long end : offsets(admin, TOPIC_NAME.call(topic), partitions, LATEST, classes)
-                        .values()) {
-                    sum += end;
-                }
-            }
-            return sum;
+            return sumOffsets(admin, LATEST, classes);
         } finally {
             CLOSE_ADMIN.call(admin, Duration.ZERO);
         }
+    }
+
+    private long sumOffsets(Object admin, DeclaredMethod which, ClassLoader classes) throws Exception {
+        long sum = 0;
+        Object described = ALL_TOPICS.call(DESCRIBE_TOPICS.call(admin, new ArrayList<>(topics)));
+        for (Object topic : await(described).values()) {
+            int count = ((List<?>) PARTITIONS.call(topic)).size();
+            Set<Integer> partitions = IntStream.range(0, count).boxed().collect(Collectors.toSet());
+            for (long offset : offsets(admin, TOPIC_NAME.call(topic), partitions, which, classes)
+                    .values()) {
+                sum += offset;
+            }
+        }
+        return sum;
     }
 
     private Object connect(ClassLoader classes) {
@@ -340,6 +403,16 @@ final class TopicSource extends AskedSource {
                 positions.add(topic + "-" + partition + "@" + saved);
                 isShorter |= saved > end;
                 left += end - first;
+            }
+        }
+
+        /** A jump that ends at or after the oldest record was made by retention. Other deleted ones can have been markers. */
+        void addJump(String topic, int partition, long from, long until, long first) {
+            if (from < first) {
+                topics.add(topic);
+                positions.add(topic + "-" + partition + "@" + from);
+                deleted += Math.min(first, until) - from;
+                hasRecord |= first <= until;
             }
         }
 

@@ -62,6 +62,8 @@ public final class Past {
     /** What the job has read and the source no longer has, where the source itself cannot tell; empty: nothing. */
     public String gone = "";
 
+    public InputPast input = new InputPast();
+
     public Past(Kind kind) {
         this.kind = kind;
     }

@@ -1,5 +1,6 @@
 package dev.waterwheel.sql.keep;
 
+import dev.waterwheel.sql.connectors.InputPast;
 import dev.waterwheel.sql.connectors.Past;
 import dev.waterwheel.sql.plan.Plan;
 import java.util.ArrayList;
@@ -43,6 +44,7 @@ public final class ReplayNotes {
                 notes.add(source.label + " reaches back to " + Past.moment(past.oldest) + ", and has about "
                         + Past.count(past.records(), "record") + " to read");
             }
+            notes.addAll(describeSeeks(source, past.input));
         }
         if (replay.addsAReader()) {
             notes.add("The other statements keep their state, so the job reads a source twice from then on");
@@ -53,6 +55,26 @@ public final class ReplayNotes {
         notes.add("Until the job has caught up, readers of "
                 + replay.tables.stream().map(replay::nameOf).collect(Collectors.joining(", ")) + " see earlier values");
         return new ArrayList<>(notes);
+    }
+
+    private static List<String> describeSeeks(Plan.Step source, InputPast input) {
+        List<String> notes = new ArrayList<>();
+        if (input.skipped > 0) {
+            notes.add("To replay the skipped records too, first run waterwheel seek with --skip none");
+        }
+        if (input.forgotten > 0) {
+            notes.add("It reads " + Past.count(input.forgotten, "record") + " of " + source.label
+                    + " that a seek had skipped, and fails if the SQL cannot take them");
+        }
+        if (input.movedBack > 0) {
+            notes.add("A seek has moved " + source.label + " back by " + Past.count(input.movedBack, "record")
+                    + ". The replay counts each of them once");
+        }
+        if (input.hasUnknownStart) {
+            notes.add("It is not known whether an earlier release has skipped records of " + source.label
+                    + ". The replay would read them");
+        }
+        return notes;
     }
 
     /** Why a request is refused. */

@@ -193,6 +193,10 @@ public final class Premises {
         }
     }
 
+    public static boolean haveOneAddress(Plan.Step old, Plan.Step now) {
+        return !differs(OPTION + findAddressKey(now, old), old, now);
+    }
+
     /** Returns the key of the option that has the address of these sources, or nothing. */
     public static String findAddressKey(Plan.Step... sources) {
         return Stream.of(sources)

@@ -2,12 +2,14 @@ package dev.waterwheel.sql.replay;
 
 import dev.waterwheel.sql.connectors.Background;
 import dev.waterwheel.sql.connectors.Connectors;
+import dev.waterwheel.sql.connectors.InputPast;
 import dev.waterwheel.sql.connectors.OptionRole;
 import dev.waterwheel.sql.connectors.Past;
 import dev.waterwheel.sql.connectors.Reading;
 import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.plan.Lineage;
 import dev.waterwheel.sql.plan.Plan;
+import dev.waterwheel.sql.plan.Premises;
 import dev.waterwheel.sql.plan.Snapshot;
 import dev.waterwheel.sql.script.Tables;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Asks each source once for its {@link Past}. It only reads. */
@@ -25,31 +28,63 @@ public final class Pasts implements Function<Plan.Step, Past> {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private final Plan before;
+    private final Plan after;
+    private final Function<Plan.Step, InputPast> inputs;
     private final Snapshot snapshot;
     private final long since;
     private final Map<List<Object>, Past> known = new HashMap<>();
     private final Set<List<Object>> silent = new HashSet<>();
 
-    /** Takes {@code Consent.since}. */
+    /** For a job whose input nobody has changed, and whose tables have kept their names. */
     public Pasts(Plan before, Snapshot snapshot, long since) {
+        this(before, before, snapshot, since, source -> new InputPast());
+    }
+
+    /** Takes {@code Consent.since}. */
+    public Pasts(Plan before, Plan after, Snapshot snapshot, long since, Function<Plan.Step, InputPast> inputs) {
         this.before = before;
+        this.after = after;
         this.snapshot = snapshot;
         this.since = since;
+        this.inputs = inputs;
     }
 
     @Override
     public Past apply(Plan.Step source) {
         Lineage scan = source.flow.step;
         return known.computeIfAbsent(
-                List.of(scan.meaning, scan.attribute("partitions"), source.options), key -> ask(source));
+                List.of(source.label, scan.meaning, scan.attribute("partitions"), source.options), key -> ask(source));
+    }
+
+    /**
+     * Two systems can have a topic of one name. So a source's own readers are those of its table, or else those with its address,
+     * or else those whose table has lost its name.
+     */
+    private List<Plan.Operator> keepOwn(List<Plan.Operator> readers, Plan.Step source) {
+        String address = Premises.findAddressKey(source);
+        if (address.isEmpty() || readers.stream().anyMatch(old -> old.step < 0)) {
+            return readers;
+        }
+        List<Predicate<Plan.Step>> tests = List.of(
+                old -> old.label.equals(source.label),
+                old -> Premises.haveOneAddress(old, source),
+                old -> after.steps.stream().noneMatch(now -> now.label.equals(old.label)));
+        return tests.stream()
+                .map(test -> readers.stream()
+                        .filter(old -> test.test(before.steps.get(old.step)))
+                        .collect(Collectors.toList()))
+                .filter(own -> !own.isEmpty())
+                .findFirst()
+                .orElse(List.of());
     }
 
     private Past ask(Plan.Step source) {
         Set<String> locations = Tables.locations(source.flow.step.table);
-        List<Plan.Operator> readers = before.operators.stream()
+        List<Plan.Operator> similar = before.operators.stream()
                 .filter(old -> !old.sink && locations.containsAll(old.locations))
                 .filter(old -> old.meaning.equals(source.flow.step.meaning) || isSameConnectorAndPlace(old, source))
                 .collect(Collectors.toList());
+        List<Plan.Operator> readers = keepOwn(similar, source);
         List<Plan.Step> earlier = readers.stream()
                 .filter(old -> old.step >= 0)
                 .map(old -> before.steps.get(old.step))
@@ -68,6 +103,9 @@ public final class Pasts implements Function<Plan.Step, Past> {
         Past past = answerOf(Connectors.findSource(source.shape), reading);
         if (past.kind == Past.Kind.NOT_KNOWN && readers.isEmpty()) {
             past.kind = Past.Kind.NEW;
+        }
+        if (past.kind == Past.Kind.LOG) {
+            past.input = inputs.apply(source);
         }
         for (Plan.Step old : earlier) {
             past.gone = past.gone.isEmpty() && old.replay != null ? old.replay.gone : past.gone;

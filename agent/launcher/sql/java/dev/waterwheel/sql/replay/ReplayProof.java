@@ -1,5 +1,6 @@
 package dev.waterwheel.sql.replay;
 
+import dev.waterwheel.sql.connectors.InputPast;
 import dev.waterwheel.sql.connectors.Past;
 import dev.waterwheel.sql.plan.Plan;
 import dev.waterwheel.sql.plan.Premises;
@@ -43,6 +44,7 @@ public final class ReplayProof {
         RULES.put("no row is written twice", ReplayProof::noRowTwice);
         RULES.put("the same keys", ReplayProof::sameKeys);
         RULES.put("all rows come again", ReplayProof::allRows);
+        RULES.put("no record was skipped", ReplayProof::noneSkipped);
         RULES.put("all versions come again", ReplayProof::allVersions);
         RULES.put("each key is written again", ReplayProof::eachKeyAgain);
         RULES.put("the order makes no difference", ReplayProof::anyOrder);
@@ -58,7 +60,7 @@ public final class ReplayProof {
     /** What the table lacks afterwards. */
     public final Set<String> losses = new LinkedHashSet<>();
 
-    /** Those of them that the owner has asked for by naming a time. */
+    /** Those of them that the owner has asked for, by naming a time or by a seek. */
     private final Set<String> wanted = new HashSet<>();
 
     private final Plan plan;
@@ -205,6 +207,27 @@ public final class ReplayProof {
             boolean takesRowsBack = source.flow.changing && !past.ofUpserts;
             if (losses.size() > known && takesRowsBack && operators().count() > 0) {
                 refuse(source.label + " lacks earlier changes, so rows would be taken back that were never counted");
+            }
+        });
+    }
+
+    private void noneSkipped() {
+        sources.forEach((source, past) -> {
+            InputPast input = past.input;
+            if (input.skipped > 0) {
+                String lost = Past.count(input.skipped, "record") + " of " + source.label + " that a seek has skipped ("
+                        + input.places;
+                if (source.flow.changing && !past.ofUpserts && operators().count() > 0) {
+                    losses.add(lost + ", so rows can be taken back that were never counted)");
+                } else {
+                    losses.add(lost + ")");
+                    wanted.add(lost + ")");
+                }
+            }
+            if (input.cut > 0 || input.isUnread) {
+                losses.add("skipped records of " + source.label + " that are not known (the job "
+                        + (input.isUnread ? "cannot read its past" : "has skipped more than it remembers")
+                        + ", so the replay can fail at one)");
             }
         });
     }

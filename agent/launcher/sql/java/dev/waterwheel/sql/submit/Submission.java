@@ -17,6 +17,7 @@ import dev.waterwheel.sql.planning.KeptPlan;
 import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.RebuiltPlan;
 import dev.waterwheel.sql.planning.Session;
+import dev.waterwheel.sql.replay.InputPasts;
 import dev.waterwheel.sql.replay.Pasts;
 import dev.waterwheel.sql.replay.Rereading;
 import dev.waterwheel.sql.script.CatalogChanges;
@@ -184,7 +185,10 @@ public final class Submission {
         Layout layout = Layout.following(before, snapshot, session);
         Verdict verdict = planner.apply(layout);
         if (verdict.needsReplay(checking)) {
-            verdict.offer(new Replay(verdict, layout, consent, planner, new Pasts(before, compared, consent.since)));
+            Plan after = verdict.matching.after;
+            String origin = compared == snapshot ? start.snapshot : start.running;
+            Pasts pasts = new Pasts(before, after, compared, consent.since, new InputPasts(after, config, origin));
+            verdict.offer(new Replay(verdict, layout, consent, planner, pasts));
         }
         if (verdict.requested && verdict.isProven() && !verdict.replay.isAllowed()) {
             throw session.inserts.keySet().iterator().next().refuse(ReplayNotes.refusal(verdict.replay));

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.launcher.SeekRefused;
-import dev.waterwheel.launcher.connectors.Seek;
+import dev.waterwheel.launcher.input.Move;
+import dev.waterwheel.launcher.input.Records;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,8 @@ class SeekPlanTest {
     }
 
     private static String refusalOf(String to) {
-        return assertThrows(SeekRefused.class, () -> new SeekPlan(to, orders())).getMessage();
+        return assertThrows(SeekRefused.class, () -> new SeekPlan(to, orders(), List.of()))
+                .getMessage();
     }
 
     @Test
@@ -33,10 +35,10 @@ class SeekPlanTest {
                         "5 records skipped, 10 records counted again",
                         "topic orders, partition 0: from offset 70 to 60, 10 records counted again",
                         "topic orders, partition 1: from offset 0 to 5, 5 records skipped"),
-                new SeekPlan("6000", orders()).lines);
-        assertEquals(Map.of("orders-0", 40L, "orders-1", 0L), new SeekPlan("oldest", orders()).targets);
-        assertEquals(Map.of("orders-0", 100L, "orders-1", 5L), new SeekPlan("newest", orders()).targets);
-        assertEquals(Map.of("orders-0", 100L), new SeekPlan("0:100", orders()).targets);
+                new SeekPlan("6000", orders(), List.of()).lines);
+        assertEquals(Map.of("orders-0", 40L, "orders-1", 0L), new SeekPlan("oldest", orders(), List.of()).targets);
+        assertEquals(Map.of("orders-0", 100L, "orders-1", 5L), new SeekPlan("newest", orders(), List.of()).targets);
+        assertEquals(Map.of("orders-0", 100L), new SeekPlan("0:100", orders(), List.of()).targets);
     }
 
     @Test
@@ -49,10 +51,23 @@ class SeekPlanTest {
     }
 
     @Test
-    void onlyARecordAheadOfTheJobCanBeSkipped() throws SeekRefused {
-        assertTrue(SeekPlan.ofSkip(new Seek.Place("orders:0:70"), orders()).contains("offset 70 is skipped"));
-        for (String place : List.of("orders:0:69", "orders:0:100")) {
-            assertThrows(SeekRefused.class, () -> SeekPlan.ofSkip(new Seek.Place(place), orders()));
+    void aShownOffsetTakesNoPartitionBackThatHasReadOn() throws SeekRefused {
+        assertEquals(Map.of("orders-0", 70L, "orders-1", 3L), new SeekPlan("0:65+,1:3+", orders(), List.of()).targets);
+        List<Move> ofOtherReader = List.of(new Move("orders:0", 0, 90, 90));
+        assertEquals(Map.of("orders-0", 90L, "orders-1", 5L), new SeekPlan("newest", orders(), ofOtherReader).targets);
+    }
+
+    @Test
+    void aSkipSaysWhichRecordsTheJobHasAlreadyRead() throws SeekRefused {
+        List<SeekPlan.Partition> first = orders().subList(0, 1);
+        assertEquals(
+                List.of(
+                        "topic orders, partition 0: 3 records at the offsets 70, 80-81 are skipped, and all others count",
+                        "topic orders, partition 0: the job has already read the record at offset 69. Its state stays as it is,"
+                                + " and only a replay or a seek back skips that"),
+                SeekPlan.describeSkips(Records.parse("orders:0:69-70+80-81"), first));
+        for (String place : List.of("orders:0:39-70", "orders:0:70+100")) {
+            assertThrows(SeekRefused.class, () -> SeekPlan.describeSkips(Records.parse(place), first));
         }
     }
 }
