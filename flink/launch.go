@@ -42,11 +42,15 @@ type Program struct {
 	KeyGroups      int32  // see Spec.KeyGroups
 	// WarmUpFor is the id of the job whose start a check prepares; empty: none.
 	WarmUpFor string
-	Uploads   []Library     // see Spec.Uploads
-	Files     string        `json:",omitzero"` // FilesOff or FilesBorrow; empty: later runs can borrow, and this one does not
-	Seek      Seek          `json:",omitzero"`
-	ShowsSeek bool          `json:",omitzero"` // the report of a check is what the seek would do
-	Claims    ClaimOccasion `json:",omitzero"`
+	Uploads   []Library // see Spec.Uploads
+	Files     string    `json:",omitzero"` // FilesOff or FilesBorrow; empty: later runs can borrow, and this one does not
+	Seek      Seek      `json:",omitzero"`
+	ShowsSeek bool      `json:",omitzero"` // the report of a check is what the seek would do
+	// DoneSkips are the first items of Seek.Skips, which only a state without a past needs.
+	DoneSkips string `json:",omitzero"`
+	// KeepsSkipsOf is the directory of the checkpoints of a run whose skips stay, whatever the program starts from; empty: none.
+	KeepsSkipsOf string        `json:",omitzero"`
+	Claims       ClaimOccasion `json:",omitzero"`
 	// Follows is the directory of the checkpoints of the run whose options a check compares, or one of them; empty: there is none.
 	Follows string `json:",omitzero"`
 }

@@ -33,6 +33,7 @@ type Check struct {
 	Passed  bool
 	Message string
 	Report  string `json:",omitzero"` // see Graph
+	Shown   string `json:",omitzero"` // see Graph
 	// StateProven is set if it passed, and the spec is proven to take all state of the job.
 	StateProven bool `json:",omitzero"`
 	// NoRoom is set if it was not made for that reason.

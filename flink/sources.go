@@ -46,6 +46,7 @@ type SourceObserved struct {
 	Gap      Finding // of the kind RowsSkipped or RowsMayBeSkipped, without its place and time; zero: none is known
 	Position string  // digest of the position before the gap
 	Unknown  string  // a cause of NotWatched; empty: each question was answered
+	Past     InputPast
 
 	Captures bool   // it reads the log of a database, so the time of a row is that of its change
 	Database string // see Slot
@@ -107,6 +108,9 @@ func (s Status) Inheriting(before Status) Status {
 	}
 	if hasNotRun := s.State == Suspended || s.State == Pending; hasNotRun && len(s.Sources) == 0 {
 		s.Sources = before.Sources
+	}
+	if hasNotStarted := s.Run == 0 || s.State == Pending; hasNotStarted && len(s.Inputs) == 0 {
+		s.Inputs = before.Inputs
 	}
 	return s.inheritingSlots(before)
 }

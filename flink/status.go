@@ -110,6 +110,7 @@ type Status struct {
 	Findings      []Finding     `json:",omitzero"` // at most MaxFindings
 	TaskLimit     TaskLimit     `json:",omitzero"`
 	Sources       []Source      `json:",omitzero"` // at most MaxSources: slots first, then by their retention
+	Inputs        []InputPast   `json:",omitzero"` // at most MaxInputPasts
 	ReadAnewAt    time.Time     `json:",omitzero"` // when all sources that can be asked last started without a position
 	Slots         Slots         `json:",omitzero"` // at most MaxReplicationSlots; read them with AllSlots
 	SlotsKnown    bool          `json:",omitzero"` // a run in this term has told which slots the job reads
@@ -196,7 +197,7 @@ func (s Status) Equal(o Status) bool {
 	if !slices.Equal(s.Sources, o.Sources) || !s.ReadAnewAt.Equal(o.ReadAnewAt) || !s.History.Equal(o.History) {
 		return false
 	}
-	if !s.Claims.Equal(o.Claims) {
+	if !s.Claims.Equal(o.Claims) || !slices.Equal(s.Inputs, o.Inputs) {
 		return false
 	}
 	if !slices.Equal(s.Slots, o.Slots) || s.SlotsKnown != o.SlotsKnown || !s.RestsSince.Equal(o.RestsSince) || !slices.Equal(s.Captures, o.Captures) {

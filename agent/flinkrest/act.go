@@ -98,6 +98,9 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 	if snapshot != "" || p.EntryClass == flink.SQLRunner || p.ShowsSeek { // else the name is the program's own
 		graph.Report, graph.Unproven = report(answer.Plan.Name)
 	}
+	if p.ShowsSeek {
+		graph.Shown = readShown(answer.Plan.Name)
+	}
 	if p.Claims != "" {
 		graph.Claims = checkedClaims(answer.Plan.Name)
 	}

@@ -16,12 +16,13 @@ import (
 const maxAskedSources = 256
 
 type sourceAnswer struct {
-	Vertex    string   `json:"vertex"`
-	Operator  string   `json:"operator"`
-	Anew      bool     `json:"anew"`
-	Slot      string   `json:"slot"`
-	Unknown   string   `json:"unknown"`
-	Unsaved   []string `json:"unsaved"`
+	Vertex    string     `json:"vertex"`
+	Operator  string     `json:"operator"`
+	Anew      bool       `json:"anew"`
+	Slot      string     `json:"slot"`
+	Unknown   string     `json:"unknown"`
+	Unsaved   []string   `json:"unsaved"`
+	Past      pastAnswer `json:"past"`
 	Retention struct {
 		Topic  string `json:"topic"`
 		Millis int64  `json:"millis"`
@@ -125,7 +126,7 @@ func (c *Client) TopicEnds(ctx context.Context, endpoint, jobID string) (map[str
 
 func (a sourceAnswer) observed() flink.SourceObserved {
 	const forEver = 100 * 365 * 24 * time.Hour
-	s := flink.SourceObserved{Operator: a.Operator, Anew: a.Anew, Unknown: flink.FindingText(a.Unknown)}
+	s := flink.SourceObserved{Operator: a.Operator, Anew: a.Anew, Unknown: flink.FindingText(a.Unknown), Past: a.Past.observed()}
 	s.Slot, s.Vertex = flink.FindingText(a.Slot), flink.FindingText(a.Vertex)
 	if millis := a.Retention.Millis; millis > 0 && millis < forEver.Milliseconds() {
 		s.Topic, s.Retention = flink.FindingText(cmp.Or(a.Retention.Topic, a.Retention.Table)), time.Duration(millis)*time.Millisecond

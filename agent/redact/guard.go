@@ -216,8 +216,11 @@ func (m masking) sources(old *flink.SourcesObserved) *flink.SourcesObserved {
 			masked.All[i].Slot, masked.All[i].Gap.Origin = m.name(source.Slot), m.name(source.Gap.Origin)
 		}
 		one := &masked.All[i]
-		for _, name := range []*string{&one.Database, &one.Waits.Origin, &one.Unpublished.Origin, &one.Unpublished.Publication} {
+		for _, name := range []*string{&one.Database, &one.Waits.Origin, &one.Unpublished.Origin, &one.Unpublished.Publication, &one.Past.Places} {
 			*name = m.name(*name)
+		}
+		if one.Past != (flink.InputPast{Source: one.Past.Source}) { // no other past is told
+			one.Past.Source = m.name(one.Past.Source)
 		}
 		if source.IsTable {
 			one.Topic = m.name(source.Topic)

@@ -38,6 +38,7 @@ func (g *Guard) Outcome(ctx context.Context, a plan.Action, seen flink.Observed,
 			}
 		}
 		graph.Report, graph.Change.Operators = m.mask(graph.Report), m.mask(graph.Change.Operators)
+		graph.Shown = m.mask(graph.Shown)
 		graph.Change.ReplayNotes, graph.FromNowOn = m.mask(graph.Change.ReplayNotes), m.mask(graph.FromNowOn)
 		graph.Replay.Notes, graph.Replay.Obstacle = m.mask(graph.Replay.Notes), m.mask(graph.Replay.Obstacle)
 		out.Graph = &graph

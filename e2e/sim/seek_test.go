@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -76,6 +77,26 @@ func TestASeekIsAuditedAndHasAWayBack(t *testing.T) {
 		s.succeeds(strings.TrimRight(back, "`\n") + " --wait")
 		if s.wait(time.Minute); before != 1 || s.seeks() != 0 {
 			s.t.Errorf("the state has %d seeks after the command and %d on the way back, want 1 and 0", before, s.seeks())
+		}
+		s.deleteJob()
+	}).check(t)
+}
+
+func TestARollbackTellsThatItHasEndedASeek(t *testing.T) {
+	t.Parallel()
+	play(t, nil, func(s *scenario) {
+		s.wait(10 * time.Minute)
+		s.succeeds("suspend clicks --wait")
+		s.succeeds("seek clicks --to oldest --show=false")
+		s.edit(func(spec *flink.Spec) {
+			spec.State = flink.StateRunning
+			s.setProgram(spec, sim.Crashes)
+		})
+		s.wait(5 * time.Minute)
+		out, _ := s.run("why clicks")
+		s.printed("why clicks", out, "The seek of request restart-1 has ended")
+		if s.seeks() != 0 {
+			s.t.Errorf("the job's state has %d seeks, want none", s.seeks())
 		}
 		s.deleteJob()
 	}).check(t)

@@ -34,3 +34,34 @@ func TestAMoveCountsOnceAndSkipsAddUp(t *testing.T) {
 	h = history.With(h, history.NewStart(9, "s3://state/before", flink.IntentByPerson))
 	expect("on the way back", 0, flink.Seek{})
 }
+
+func TestANewRequestHasOnlyTheSkipsThatAreNotSavedYet(t *testing.T) {
+	now, h := time.Unix(1e9, 0), flink.History{}
+	ask := func(seek, want flink.Seek) {
+		t.Helper()
+		got := history.AfterOpen(h, seek)
+		if got != want {
+			t.Errorf("the request is %#v, want %#v", got, want)
+		}
+		h = history.With(h, flink.Intent{ID: flink.IntentID{Restart: history.LastStart(h).ID.Restart + 1}, Kind: flink.IntentSeek, Seek: got, At: now})
+	}
+	expect := func(done, all string) {
+		t.Helper()
+		if gotDone, gotAll := history.DoneSkips(h, now), history.NextSeek(h, now).Skips; gotDone != done || gotAll != all {
+			t.Errorf("a run gets %q, of which %q is done; want %q and %q", gotAll, gotDone, all, done)
+		}
+	}
+	save := func() { h = history.Close(h, history.LastStart(h), flink.IntentDone, now) }
+
+	ask(flink.Seek{Skips: "a:0:1"}, flink.Seek{Skips: "a:0:1"})
+	save()
+	ask(flink.Seek{Skips: "eu/a:0:2+4"}, flink.Seek{Skips: "eu/a:0:2+4"})
+	ask(flink.Seek{Skips: "a:0:9"}, flink.Seek{Skips: "eu/a:0:2+4,a:0:9"})
+	ask(flink.Seek{To: "1:5+"}, flink.Seek{To: "1:5+", Skips: "eu/a:0:2+4,a:0:9"})
+	expect("a:0:1", "a:0:1,eu/a:0:2+4,a:0:9")
+	save()
+	expect("a:0:1", "a:0:1")
+	ask(flink.Seek{Skips: flink.SkipNone}, flink.Seek{Skips: flink.SkipNone})
+	ask(flink.Seek{Skips: "a:0:1"}, flink.Seek{Skips: "none,a:0:1"})
+	expect("", "none,a:0:1")
+}

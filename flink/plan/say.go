@@ -93,6 +93,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	status.Replay, status.Files = p.m.Replay.status(), p.filesToTell()
 	status.Findings, status.Sources, status.ReadAnewAt = p.m.Sources.findingsIn(st), p.m.Sources.Known, p.m.Sources.ReadAnewAt
 	status.Claims = p.claims()
+	status.Inputs = p.m.Sources.Inputs
 	p.m.Sources.tellCaptures(&status, p.m.Current)
 	status.Outage, status.Settled = p.m.Outage.Took, slices.Clone(p.m.Settled)
 	if status.Outdated = p.outdatedParts(); p.m.Stable != nil && !p.m.Stable.Untried {

@@ -37,6 +37,10 @@ func (p *facts) seeksPastFailure(c *RunRecord) bool {
 
 // noteSavedSeek is called when the current run has saved.
 func (p *ledger) noteSavedSeek(c *RunRecord) {
+	hasSkips := slices.ContainsFunc(p.m.Sources.Inputs, func(past flink.InputPast) bool { return past.Skipped > 0 })
+	if hasSkips || p.m.Sources.SkipsIn != "" || history.Find(p.m.History, c.Intents.Start).Seek.Skips != "" {
+		p.m.Sources.SkipsIn = c.checkpointsDir(p.order.Tenant)
+	}
 	if p.seeks(c) {
 		p.closeIntent(history.Find(p.m.History, c.Intents.Start), flink.IntentDone)
 		c.Intents.Start, p.m.BeforeSeek = flink.IntentID{}, BeforeSeek{Snapshot: c.Intended, Until: p.now.Add(wayBackLasts).UTC()}
@@ -45,14 +49,33 @@ func (p *ledger) noteSavedSeek(c *RunRecord) {
 	}
 }
 
-// withSeek tells a program what to do at its Kafka sources, or what to show in a separate check.
-func (p *facts) withSeek(program flink.Program) flink.Program {
+// withSeek tells a program that starts from a snapshot what to do at its Kafka sources, or what to show in a separate check.
+func (p *facts) withSeek(program flink.Program, snapshot string) flink.Program {
 	if shown, has := p.order.Annotations[flink.SeekAnnotation]; has {
 		program.ShowsSeek = json.Unmarshal([]byte(shown), &program.Seek) == nil
-	} else {
-		program.Seek = history.NextSeek(p.m.History, p.now)
+		return program
+	}
+	program.Seek = history.NextSeek(p.m.History, p.now)
+	program.DoneSkips = history.DoneSkips(p.m.History, p.now)
+	if !p.goesBackBeforeSeek(snapshot) {
+		program.KeepsSkipsOf = p.m.Sources.SkipsIn
 	}
 	return program
+}
+
+// goesBackBeforeSeek reports whether a person has taken the way back that the last seek has printed, which undoes its skips too.
+func (p *facts) goesBackBeforeSeek(snapshot string) bool {
+	before := p.m.BeforeSeek.Snapshot
+	named := history.Last(p.m.History, func(i flink.Intent) bool { return i.IsRestart() && i.From != "" && !i.HasEnded() })
+	return before != "" && flink.SamePath(snapshot, before) && flink.SamePath(named.From, before)
+}
+
+// withEndedSeek adds to a refusal that it has ended a seek, which a person may still count on.
+func (p *facts) withEndedSeek(e flink.Explanation, ended flink.IntentID) flink.Explanation {
+	if history.Find(p.m.History, ended).Kind != flink.IntentSeek {
+		return e
+	}
+	return followedBy(e, ownWords(seekHasEnded, ended))
 }
 
 // Suspects are the records at which a job has failed lately, the newest first. Parallel tasks can take turns.
@@ -128,6 +151,7 @@ func (p *facts) linesOf(record flink.FailedRecord) string {
 }
 
 const (
+	seekHasEnded   = "The seek of request %s has ended with that, and is not done"
 	failsAtRecord  = "The job fails at the same record each time, and its state is whole"
 	recordIs       = "The record: topic %s, partition %s, offset %s"
 	noRecordProven = "No single record is proven to be the cause, since the failure is not where the job reads Kafka"

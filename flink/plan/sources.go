@@ -18,6 +18,10 @@ type SourcesRecord struct {
 	Unknown []flink.Finding `json:",omitempty"` // of the kind NotWatched, one for each cause
 	// Unsaved names the offsets that Kafka had beyond the saved positions, at the last restore.
 	Unsaved string `json:",omitzero"`
+	// Inputs are as the last run has told them.
+	Inputs []flink.InputPast `json:",omitempty"`
+	// SkipsIn is the directory of the checkpoints of the last run that has saved, once the job has skipped a record.
+	SkipsIn string `json:",omitzero"`
 	// Furthest is the last run that has completed a snapshot, and so has confirmed its position to these systems.
 	Furthest   flink.Run `json:",omitzero"`
 	ReadAnewAt time.Time `json:",omitzero"`
@@ -93,6 +97,7 @@ func (r *SourcesRecord) takeAnswer(c *RunRecord, a *flink.SourcesObserved, now t
 	if a.All == nil { // its JobManager has restarted, or is of an older agent
 		return
 	}
+	r.Inputs = a.InputPasts()
 	if !c.Sources.Begun {
 		r.forgetReadAnew(c, a.All, now)
 	}

@@ -87,7 +87,7 @@ func (p *facts) unsavedWriter(n *RunRecord) *RunRecord {
 
 // programOf is the program of a run that takes the state of a snapshot.
 func (p *facts) programOf(r *RunRecord, snapshot string) flink.Program {
-	program := p.withSeek(flink.ProgramOf(p.consenting(r.Spec)))
+	program := p.withSeek(flink.ProgramOf(p.consenting(r.Spec)), snapshot)
 	program.Files = filesOf(r)
 	if r.Spec.SQL == "" {
 		return program.InTerm(r.Run.Term)

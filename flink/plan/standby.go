@@ -140,6 +140,7 @@ func (p *ledger) standsBy(r *flink.Request, can bool, why string) {
 	p.m.Trial = &Trial{flink.Check{ID: r.ID, Done: true, Passed: can, Message: bounded(why)}}
 	if _, showsSeek := p.order.Annotations[flink.SeekAnnotation]; showsSeek && can {
 		p.m.Trial.Report = p.m.Next.graph().Report
+		p.m.Trial.Shown = p.m.Next.graph().Shown
 	}
 	if !can {
 		p.m.Refused, p.m.Starts = nil, Starts{} // the job is not refused here: it does not come

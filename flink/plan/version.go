@@ -153,6 +153,7 @@ func (p *ledger) refuse(r *RunRecord, reason string, e flink.Explanation) {
 	if image := p.newDefaultImage(); image != "" && reason != cannotReturn { // that repeats the refusal before it
 		e = followedBy(e, ownWords(withNewImage, image)) // not known to be the cause
 	}
+	e = p.withEndedSeek(e, ended)
 	p.m.Refused = &RefusedRecord{
 		Run: told, Ended: ended,
 		Generation: p.order.Generation, Restart: p.order.Restart, Tuned: p.m.Tuning.Version,

@@ -26,10 +26,13 @@ func (s *Service) Seek(ctx context.Context, who, tenant, name string, seek flink
 		}
 		j := &d.Job
 		*j = s.store.Reported(*j, d.Holder.UID)
-		i := flink.Intent{Kind: flink.IntentSeek, Seek: history.Joined(j.History, seek, t.Now()), By: flink.IntentByPerson}
+		i := flink.Intent{Kind: flink.IntentSeek, Seek: history.AfterOpen(j.History, seek), By: flink.IntentByPerson}
+		if remembers, _ := s.offers(d.Holder.UID, j.UID, feed.InputPasts); !remembers {
+			i.Seek = history.Joined(j.History, seek, t.Now())
+		}
 		countRestart(t, d, "")
 		s.openRestart(t, d, i)
-		t.Note(fmt.Sprintf("restart %d to %s", j.Restart, i.Seek))
+		t.Note(fmt.Sprintf("restart %d to %s", j.Restart, seek))
 		return s.saveEvent(t, d)
 	})
 }
@@ -37,11 +40,18 @@ func (s *Service) Seek(ctx context.Context, who, tenant, name string, seek flink
 func (s *Service) admitSeek(t *store.Txn, j store.Job, seek flink.Seek) error {
 	holder := holderOf(t, j)
 	canSeek, _ := s.offers(holder.UID, j.UID, feed.Seeks)
-	switch faults, open := seek.Faults(t.Now()), history.OpenIn(s.store.Reported(j, holder.UID).History); {
+	remembers, _ := s.offers(holder.UID, j.UID, feed.InputPasts)
+	h := s.store.Reported(j, holder.UID).History
+	switch faults, open := seek.Faults(t.Now()), history.OpenIn(h); {
 	case len(faults) > 0:
 		return &Invalid{Faults: faults}
 	case !canSeek:
 		return CannotCheck(fmt.Sprintf("the agent of %s cannot seek: the cluster's owner has to upgrade it", holder.Name))
+	case seek.NeedsPast() && !remembers:
+		return CannotCheck(fmt.Sprintf("the agent of %s knows only single records as TOPIC:PARTITION:OFFSET: the cluster's owner has to upgrade it", holder.Name))
+	case len(history.AfterOpen(h, seek).Skips) > flink.MaxSkipText:
+		return CannotCheck(fmt.Sprintf("these skips and those of request %s have more than %d bytes. Wait until it is done, or run `waterwheel withdraw %s`",
+			open.Restart.ID, flink.MaxSkipText, j.Name))
 	case open.Restart.From != "":
 		return CannotCheck(fmt.Sprintf("request %s names another state for the job. Wait until it is done, or run `waterwheel withdraw %s`", open.Restart.ID, j.Name))
 	}

@@ -301,6 +301,12 @@ func trim(st *flink.Status) {
 	shorten(&st.RefusedChange.ReplayNotes, &st.Check.RefusedChange.ReplayNotes, &st.Replay.Progress.ID, &st.Replay.FromNowOn, &st.Replay.Obstacle)
 	shorten(&st.RefusedChange.ReplayLoses, &st.Check.RefusedChange.ReplayLoses, &st.Replay.Lacks)
 	st.Check.Report = bounded(st.Check.Report, flink.MaxReport)
+	if len(st.Check.Shown) > flink.MaxSkipText { // a part of it would name other offsets
+		st.Check.Shown = ""
+	}
+	for i := range st.Inputs {
+		shorten(&st.Inputs[i].Source, &st.Inputs[i].Places)
+	}
 	for i := range st.Conditions {
 		c := &st.Conditions[i]
 		shorten(&c.Type, &c.Status, &c.Reason, &c.Message)

@@ -117,6 +117,7 @@ func (p *sheet) job(ctx context.Context, h *hub, j *flinkv1.Job) {
 	}
 	p.decisions(j)
 	p.requests(j)
+	p.inputs(s.GetInputs())
 	p.speed(s.GetFlink().GetSpeed())
 	p.section("Links")
 	p.links(s.GetLinks())

@@ -68,7 +68,7 @@ Each of these three flags opens a request, which counts once and ends if it is r
 		}),
 	}
 	cmd.Flags().StringVar(&from, "from", "", "path of the checkpoint or savepoint to start from")
-	cmd.Flags().BoolVar(&empty, "empty", false, "start without any state, as if the job had never run")
+	cmd.Flags().BoolVar(&empty, "empty", false, "start without any state; records that a seek has skipped stay skipped")
 	cmd.Flags().BoolVar(&unsaved, "no-savepoint", false, "take no savepoint; continue from the newest checkpoint")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what the restart would do")
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait until the job is Ready again")

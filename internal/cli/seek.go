@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -22,6 +23,7 @@ type seeking struct {
 	cmd               *cobra.Command
 	name              string
 	seek              flink.Seek
+	shownTo           string // the offsets that the person has seen; empty: the request has the position as it was typed
 	dry, shows, waits bool
 	timeout           time.Duration
 }
@@ -32,10 +34,11 @@ func (a *app) seekCmd() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "seek JOB --to POSITION | --skip RECORD", Short: "Move a Kafka source or skip a record, and keep all other state", Args: args(1, 1),
 		Long: `Move a Kafka source of a job, or leave single records out. The job can run, fail or be suspended. All its other state stays, so
-totals lack the records that it skips, and count twice those that it reads again.
+totals lack the records that it skips, and count twice those that it reads again. The job remembers what it has skipped, and a
+replay leaves that out too.
 
-The command first shows, for each partition, from where to where the source goes. It then opens a request, which restarts the job
-and counts once. The snapshot from before stays for 7 days, and the command prints how to return to it.`,
+The command first shows, for each partition, from where to where the source goes. It then opens a request with those offsets,
+which restarts the job and counts once. The snapshot from before stays for 7 days, and the command prints how to return to it.`,
 		Example: `  waterwheel seek orders --skip payments:2:4711
   waterwheel seek orders --to 2026-12-20T10:00:00Z --dry-run
   waterwheel seek orders --source payments --to 0:120,1:97`,
@@ -62,7 +65,7 @@ and counts once. The snapshot from before stays for 7 days, and the command prin
 		}),
 	}
 	cmd.Flags().StringSliceVar(&to, "to", nil, "oldest, newest, a time, date or age such as 2h, or offsets as [TOPIC:]PARTITION:OFFSET")
-	cmd.Flags().StringSliceVar(&skips, "skip", nil, "records to leave out, as TOPIC:PARTITION:OFFSET")
+	cmd.Flags().StringSliceVar(&skips, "skip", nil, "records to leave out, as [SOURCE/]TOPIC:PARTITION:OFFSETS such as orders:0:7+20-29; none forgets all skips")
 	cmd.Flags().StringVar(&s.seek.Source, "source", "", "with --to: the table, operator or topic, if the job has several sources of Kafka")
 	cmd.Flags().BoolVar(&s.dry, "dry-run", false, "change nothing; only show what the seek would do")
 	cmd.Flags().BoolVar(&s.shows, "show", true, "first show what the seek does, which needs room for one more Flink")
@@ -77,12 +80,15 @@ func (s *seeking) run() error {
 			return err
 		}
 	}
-	resp, err := s.seeks.SeekJob(s.cmd.Context(), adminv1.SeekJobRequest_builder{Tenant: s.tenant, Name: s.name, Seek: wire.SeekToProto(s.seek)}.Build())
+	sent := s.seek
+	sent.To = cmp.Or(s.shownTo, sent.To)
+	resp, err := s.seeks.SeekJob(s.cmd.Context(), adminv1.SeekJobRequest_builder{Tenant: s.tenant, Name: s.name, Seek: wire.SeekToProto(sent)}.Build())
 	if err != nil {
 		return err
 	}
 	request := history.LastStart(wire.HistoryOf(resp.GetJob()))
-	say(s.cmd, "job/%s is asked to %s, as request %s", s.name, request.Seek, request.ID)
+	say(s.cmd, "job/%s is asked to %s, as request %s", s.name, s.seek, request.ID)
+	s.sayReach(request.Seek)
 	sayNotes(s.cmd, resp.GetNotes())
 	if isSuspended := resp.GetJob().GetStatus().GetSummary().GetSuspended(); isSuspended {
 		say(s.cmd, "It is suspended, and does that when it is resumed. Until then, `waterwheel withdraw %s` takes the request back.", s.name)
@@ -99,6 +105,20 @@ func (s *seeking) run() error {
 		}
 		return s.tellOutcome(j, history.Find(wire.HistoryOf(j), request.ID))
 	})
+}
+
+// sayReach tells where a request can do more than the command has named or shown.
+func (s *seeking) sayReach(request flink.Seek) {
+	_, isTime := s.seek.Time()
+	switch {
+	case s.shownTo != "":
+		say(s.cmd, "The request has the offsets above, so records that come later count.")
+	case isTime || s.seek.To == flink.SeekNewest:
+		say(s.cmd, "The job asks Kafka for the offsets when it starts, so it can also skip records that come until then.")
+	}
+	if earlier := request.CountSkips() - s.seek.CountSkips(); earlier > 0 {
+		say(s.cmd, "It still skips the %s of earlier requests.", countRecords(earlier))
+	}
 }
 
 func (s *seeking) show() error {
@@ -126,6 +146,9 @@ func (s *seeking) show() error {
 		say(s.cmd, "  %s", oneLine(strings.TrimSpace(line)))
 	}
 	if s.seek.To != "" {
+		if faults := (flink.Seek{To: check.GetShown()}).Faults(time.Now()); len(faults) == 0 {
+			s.shownTo = check.GetShown()
+		}
 		say(s.cmd, "  These are the positions in its last reported snapshot. A running job can be further by now.")
 		say(s.cmd, "  All other state stays, and rows behind the watermark are late.")
 	}

@@ -56,6 +56,12 @@ func (h *hub) exportPlain(cmd *cobra.Command, name, snapshot, to string, timeout
 	if _, isCheckpoint := flink.CheckpointID(resp.GetPath()); isCheckpoint || snapshot != "" {
 		cmd.PrintErrln("A job that starts from it repeats all that this job has processed after the snapshot.")
 	}
+	for _, past := range job.GetStatus().GetInputs() {
+		if skipped := past.GetSkipped() + past.GetCut(); skipped > 0 {
+			cmd.PrintErrf("Plain Flink knows no skips. Source %s has skipped %s, and the top of that file says which it would read again.\n",
+				oneLine(past.GetSource()), countRecords(skipped))
+		}
+	}
 	return nil
 }
 

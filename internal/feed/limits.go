@@ -44,6 +44,8 @@ const (
 	Seeks uint64 = 1 << 22
 	// RehearsalFiles is the feature of an agent whose SQL runner can open the files of a checkpoint for a rehearsal.
 	RehearsalFiles uint64 = 1 << 23
+	// InputPasts is the feature of an agent whose jobs remember their skips, and know the source of a place.
+	InputPasts uint64 = 1 << 26
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

@@ -17,3 +17,24 @@ func SeekToProto(s flink.Seek) *flinkv1.Seek {
 func SeekFromProto(p *flinkv1.Seek) flink.Seek {
 	return flink.Seek{Source: p.GetSource(), To: p.GetTo(), Skips: p.GetSkip()}
 }
+
+func inputsToProto(all []flink.InputPast) (out []*flinkv1.InputPast) {
+	for _, i := range all[:min(len(all), flink.MaxInputPasts)] {
+		out = append(out, flinkv1.InputPast_builder{
+			Source: i.Source, Skipped: i.Skipped, Places: i.Places, Forgotten: i.Forgotten, Cut: i.Cut, MovedBack: i.MovedBack,
+			BeganByOptions: i.BeganByOptions, BeganAfterRetention: i.BeganAfterRetention, HasUnknownStart: i.HasUnknownStart, More: i.More,
+		}.Build())
+	}
+	return out
+}
+
+func inputsFromProto(all []*flinkv1.InputPast) (out []flink.InputPast) {
+	for _, p := range all[:min(len(all), flink.MaxInputPasts)] {
+		out = append(out, flink.InputPast{
+			Source: p.GetSource(), Skipped: p.GetSkipped(), Places: p.GetPlaces(), Forgotten: p.GetForgotten(), Cut: p.GetCut(),
+			MovedBack: p.GetMovedBack(), BeganByOptions: p.GetBeganByOptions(), BeganAfterRetention: p.GetBeganAfterRetention(),
+			HasUnknownStart: p.GetHasUnknownStart(), More: p.GetMore(),
+		})
+	}
+	return out
+}

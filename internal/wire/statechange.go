@@ -44,6 +44,6 @@ func RefusedChangeFromProto(p *flinkv1.RefusedChange) flink.RefusedChange {
 func CheckToProto(c flink.Check) *flinkv1.SpecCheck {
 	return flinkv1.SpecCheck_builder{
 		Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message, Report: c.Report, RefusedChange: RefusedChangeToProto(c.RefusedChange),
-		StateProven: c.StateProven, NoRoom: c.NoRoom, Fetched: c.Fetched, OtherFormat: string(c.OtherFormat),
+		StateProven: c.StateProven, NoRoom: c.NoRoom, Fetched: c.Fetched, OtherFormat: string(c.OtherFormat), Shown: c.Shown,
 	}.Build()
 }

@@ -79,6 +79,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	p.SettledGenerations, p.SettledRestart, p.Outdated = slices.Clone(s.Settled), s.SettledRestart, OutdatedToProto(s.Outdated)
 	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), FindingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
 	p.Claims = ClaimsToProto(s.Claims)
+	p.Inputs = inputsToProto(s.Inputs)
 	p.Sources, p.ReadAnewAt = sourcesToProto(s.Sources), stamp(s.ReadAnewAt)
 	p.Slots, p.SlotsKnown = slotsToProto(s.Slots), s.SlotsKnown
 	if f := s.Files; f != (flink.StateFiles{}) {
@@ -116,7 +117,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 			ID: p.GetCheck().GetId(), Done: p.GetCheck().GetDone(), Passed: p.GetCheck().GetPassed(), Message: p.GetCheck().GetMessage(),
 			Report: p.GetCheck().GetReport(), RefusedChange: RefusedChangeFromProto(p.GetCheck().GetRefusedChange()),
 			StateProven: p.GetCheck().GetStateProven(), NoRoom: p.GetCheck().GetNoRoom(), Fetched: p.GetCheck().GetFetched(),
-			OtherFormat: flink.SwitchObstacle(p.GetCheck().GetOtherFormat()),
+			OtherFormat: flink.SwitchObstacle(p.GetCheck().GetOtherFormat()), Shown: p.GetCheck().GetShown(),
 		},
 		Explanation: explanationFromProto(p.GetExplanation()),
 		Files: flink.StateFiles{
@@ -158,6 +159,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	s.Overrides, s.Fence = overridesFromProto(p.GetOverrides()), fenceFromProto(p.GetFence())
 	s.RefusedChange, s.Replay = RefusedChangeFromProto(p.GetRefusedChange()), ReplayFromProto(p.GetReplay())
 	s.Claims = ClaimsFromProto(p.GetClaims())
+	s.Inputs = inputsFromProto(p.GetInputs())
 	s.Findings, s.Sources, s.ReadAnewAt = findingsFromProto(p.GetFindings()), sourcesFromProto(p.GetSources()), moment(p.GetReadAnewAt())
 	s.Slots, s.SlotsKnown = slotsFromProto(p.GetSlots()), p.GetSlotsKnown()
 	s.TaskLimit = flink.TaskLimit{Tasks: p.GetTaskLimit().GetTasks(), Table: p.GetTaskLimit().GetTable()}

@@ -818,9 +818,11 @@ type Seek_builder struct {
 	// With to: a table, an operator or a topic. Empty: the only source of Kafka.
 	Source string
 	// oldest, newest, a time such as 2026-12-20T10:00:00Z, or offsets as
-	// [TOPIC:]PARTITION:OFFSET, separated by commas.
+	// [TOPIC:]PARTITION:OFFSET, separated by commas. A partition whose offset
+	// ends in a plus sign does not move back.
 	To string
-	// Records as TOPIC:PARTITION:OFFSET, separated by commas.
+	// Records as [SOURCE/]TOPIC:PARTITION:OFFSETS, separated by commas, such as
+	// eu/orders:0:7+20-29. With none, the job forgets all its skips.
 	Skip string
 }
 

@@ -3385,6 +3385,7 @@ type JobStatus struct {
 	xxx_hidden_Slots                *[]*Slot               `protobuf:"bytes,48,rep,name=slots"`
 	xxx_hidden_SlotsKnown           bool                   `protobuf:"varint,49,opt,name=slots_known,json=slotsKnown"`
 	xxx_hidden_Claims               *Claims                `protobuf:"bytes,60,opt,name=claims"`
+	xxx_hidden_Inputs               *[]*InputPast          `protobuf:"bytes,64,rep,name=inputs"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3784,6 +3785,15 @@ func (x *JobStatus) GetClaims() *Claims {
 	return nil
 }
 
+func (x *JobStatus) GetInputs() []*InputPast {
+	if x != nil {
+		if x.xxx_hidden_Inputs != nil {
+			return *x.xxx_hidden_Inputs
+		}
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -3982,6 +3992,10 @@ func (x *JobStatus) SetSlotsKnown(v bool) {
 
 func (x *JobStatus) SetClaims(v *Claims) {
 	x.xxx_hidden_Claims = v
+}
+
+func (x *JobStatus) SetInputs(v []*InputPast) {
+	x.xxx_hidden_Inputs = &v
 }
 
 func (x *JobStatus) HasFlink() bool {
@@ -4363,6 +4377,8 @@ type JobStatus_builder struct {
 	SlotsKnown bool
 	// Only between agent and hub: what the job's sources use alone. Absent: not known.
 	Claims *Claims
+	// What was done to the input of the job's state, for at most 8 sources of Kafka. It is as of the job's last start.
+	Inputs []*InputPast
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4419,6 +4435,201 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Slots = &b.Slots
 	x.xxx_hidden_SlotsKnown = b.SlotsKnown
 	x.xxx_hidden_Claims = b.Claims
+	x.xxx_hidden_Inputs = &b.Inputs
+	return m0
+}
+
+// InputPast is what was done to the input of one source, on the way to the job's state.
+type InputPast struct {
+	state                          protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Source              string                 `protobuf:"bytes,1,opt,name=source"`
+	xxx_hidden_Skipped             int64                  `protobuf:"varint,2,opt,name=skipped"`
+	xxx_hidden_Places              string                 `protobuf:"bytes,3,opt,name=places"`
+	xxx_hidden_Forgotten           int64                  `protobuf:"varint,4,opt,name=forgotten"`
+	xxx_hidden_Cut                 int64                  `protobuf:"varint,5,opt,name=cut"`
+	xxx_hidden_MovedBack           int64                  `protobuf:"varint,6,opt,name=moved_back,json=movedBack"`
+	xxx_hidden_BeganByOptions      bool                   `protobuf:"varint,7,opt,name=began_by_options,json=beganByOptions"`
+	xxx_hidden_BeganAfterRetention bool                   `protobuf:"varint,8,opt,name=began_after_retention,json=beganAfterRetention"`
+	xxx_hidden_HasUnknownStart     bool                   `protobuf:"varint,9,opt,name=has_unknown_start,json=hasUnknownStart"`
+	xxx_hidden_More                int32                  `protobuf:"varint,10,opt,name=more"`
+	unknownFields                  protoimpl.UnknownFields
+	sizeCache                      protoimpl.SizeCache
+}
+
+func (x *InputPast) Reset() {
+	*x = InputPast{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InputPast) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InputPast) ProtoMessage() {}
+
+func (x *InputPast) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *InputPast) GetSource() string {
+	if x != nil {
+		return x.xxx_hidden_Source
+	}
+	return ""
+}
+
+func (x *InputPast) GetSkipped() int64 {
+	if x != nil {
+		return x.xxx_hidden_Skipped
+	}
+	return 0
+}
+
+func (x *InputPast) GetPlaces() string {
+	if x != nil {
+		return x.xxx_hidden_Places
+	}
+	return ""
+}
+
+func (x *InputPast) GetForgotten() int64 {
+	if x != nil {
+		return x.xxx_hidden_Forgotten
+	}
+	return 0
+}
+
+func (x *InputPast) GetCut() int64 {
+	if x != nil {
+		return x.xxx_hidden_Cut
+	}
+	return 0
+}
+
+func (x *InputPast) GetMovedBack() int64 {
+	if x != nil {
+		return x.xxx_hidden_MovedBack
+	}
+	return 0
+}
+
+func (x *InputPast) GetBeganByOptions() bool {
+	if x != nil {
+		return x.xxx_hidden_BeganByOptions
+	}
+	return false
+}
+
+func (x *InputPast) GetBeganAfterRetention() bool {
+	if x != nil {
+		return x.xxx_hidden_BeganAfterRetention
+	}
+	return false
+}
+
+func (x *InputPast) GetHasUnknownStart() bool {
+	if x != nil {
+		return x.xxx_hidden_HasUnknownStart
+	}
+	return false
+}
+
+func (x *InputPast) GetMore() int32 {
+	if x != nil {
+		return x.xxx_hidden_More
+	}
+	return 0
+}
+
+func (x *InputPast) SetSource(v string) {
+	x.xxx_hidden_Source = v
+}
+
+func (x *InputPast) SetSkipped(v int64) {
+	x.xxx_hidden_Skipped = v
+}
+
+func (x *InputPast) SetPlaces(v string) {
+	x.xxx_hidden_Places = v
+}
+
+func (x *InputPast) SetForgotten(v int64) {
+	x.xxx_hidden_Forgotten = v
+}
+
+func (x *InputPast) SetCut(v int64) {
+	x.xxx_hidden_Cut = v
+}
+
+func (x *InputPast) SetMovedBack(v int64) {
+	x.xxx_hidden_MovedBack = v
+}
+
+func (x *InputPast) SetBeganByOptions(v bool) {
+	x.xxx_hidden_BeganByOptions = v
+}
+
+func (x *InputPast) SetBeganAfterRetention(v bool) {
+	x.xxx_hidden_BeganAfterRetention = v
+}
+
+func (x *InputPast) SetHasUnknownStart(v bool) {
+	x.xxx_hidden_HasUnknownStart = v
+}
+
+func (x *InputPast) SetMore(v int32) {
+	x.xxx_hidden_More = v
+}
+
+type InputPast_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// A table or an operator.
+	Source string
+	// How many records a seek has skipped. A replay leaves them out too.
+	Skipped int64
+	// The first of them, for people.
+	Places string
+	// Skipped records that a person had the job forget. A replay reads them.
+	Forgotten int64
+	// Skipped records whose places the job had no room for.
+	Cut int64
+	// The sum of its moves back, in offsets.
+	MovedBack int64
+	// Its options name another start than the oldest record.
+	BeganByOptions bool
+	// Kafka had deleted records when it began.
+	BeganAfterRetention bool
+	// Its state comes from a run that has saved no past.
+	HasUnknownStart bool
+	// Of the last in a list: the number of sources that the list has no room for.
+	More int32
+}
+
+func (b0 InputPast_builder) Build() *InputPast {
+	m0 := &InputPast{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_Source = b.Source
+	x.xxx_hidden_Skipped = b.Skipped
+	x.xxx_hidden_Places = b.Places
+	x.xxx_hidden_Forgotten = b.Forgotten
+	x.xxx_hidden_Cut = b.Cut
+	x.xxx_hidden_MovedBack = b.MovedBack
+	x.xxx_hidden_BeganByOptions = b.BeganByOptions
+	x.xxx_hidden_BeganAfterRetention = b.BeganAfterRetention
+	x.xxx_hidden_HasUnknownStart = b.HasUnknownStart
+	x.xxx_hidden_More = b.More
 	return m0
 }
 
@@ -4435,7 +4646,7 @@ type Slot struct {
 
 func (x *Slot) Reset() {
 	*x = Slot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4447,7 +4658,7 @@ func (x *Slot) String() string {
 func (*Slot) ProtoMessage() {}
 
 func (x *Slot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[26]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4547,7 +4758,7 @@ type Claims struct {
 
 func (x *Claims) Reset() {
 	*x = Claims{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4559,7 +4770,7 @@ func (x *Claims) String() string {
 func (*Claims) ProtoMessage() {}
 
 func (x *Claims) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[27]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4614,7 +4825,7 @@ type Claim struct {
 
 func (x *Claim) Reset() {
 	*x = Claim{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4626,7 +4837,7 @@ func (x *Claim) String() string {
 func (*Claim) ProtoMessage() {}
 
 func (x *Claim) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[28]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4761,7 +4972,7 @@ type Source struct {
 
 func (x *Source) Reset() {
 	*x = Source{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4773,7 +4984,7 @@ func (x *Source) String() string {
 func (*Source) ProtoMessage() {}
 
 func (x *Source) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[29]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4889,7 +5100,7 @@ type Finding struct {
 
 func (x *Finding) Reset() {
 	*x = Finding{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4901,7 +5112,7 @@ func (x *Finding) String() string {
 func (*Finding) ProtoMessage() {}
 
 func (x *Finding) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[30]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5164,7 +5375,7 @@ type TaskLimit struct {
 
 func (x *TaskLimit) Reset() {
 	*x = TaskLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5176,7 +5387,7 @@ func (x *TaskLimit) String() string {
 func (*TaskLimit) ProtoMessage() {}
 
 func (x *TaskLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[31]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5242,7 +5453,7 @@ type ReplayStatus struct {
 
 func (x *ReplayStatus) Reset() {
 	*x = ReplayStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5254,7 +5465,7 @@ func (x *ReplayStatus) String() string {
 func (*ReplayStatus) ProtoMessage() {}
 
 func (x *ReplayStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[32]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5390,7 +5601,7 @@ type ReplayProgress struct {
 
 func (x *ReplayProgress) Reset() {
 	*x = ReplayProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5402,7 +5613,7 @@ func (x *ReplayProgress) String() string {
 func (*ReplayProgress) ProtoMessage() {}
 
 func (x *ReplayProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[33]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5585,7 +5796,7 @@ type Outdated struct {
 
 func (x *Outdated) Reset() {
 	*x = Outdated{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5597,7 +5808,7 @@ func (x *Outdated) String() string {
 func (*Outdated) ProtoMessage() {}
 
 func (x *Outdated) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[34]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5681,7 +5892,7 @@ type Explanation struct {
 
 func (x *Explanation) Reset() {
 	*x = Explanation{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5693,7 +5904,7 @@ func (x *Explanation) String() string {
 func (*Explanation) ProtoMessage() {}
 
 func (x *Explanation) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[35]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5902,7 +6113,7 @@ type Cause struct {
 
 func (x *Cause) Reset() {
 	*x = Cause{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5914,7 +6125,7 @@ func (x *Cause) String() string {
 func (*Cause) ProtoMessage() {}
 
 func (x *Cause) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[36]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6025,7 +6236,7 @@ type RefusedChange struct {
 
 func (x *RefusedChange) Reset() {
 	*x = RefusedChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6037,7 +6248,7 @@ func (x *RefusedChange) String() string {
 func (*RefusedChange) ProtoMessage() {}
 
 func (x *RefusedChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[37]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6202,7 +6413,7 @@ type Fence struct {
 
 func (x *Fence) Reset() {
 	*x = Fence{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6214,7 +6425,7 @@ func (x *Fence) String() string {
 func (*Fence) ProtoMessage() {}
 
 func (x *Fence) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[38]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6351,7 +6562,7 @@ type Output struct {
 
 func (x *Output) Reset() {
 	*x = Output{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6363,7 +6574,7 @@ func (x *Output) String() string {
 func (*Output) ProtoMessage() {}
 
 func (x *Output) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[39]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6425,7 +6636,7 @@ type SinkLimit struct {
 
 func (x *SinkLimit) Reset() {
 	*x = SinkLimit{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6437,7 +6648,7 @@ func (x *SinkLimit) String() string {
 func (*SinkLimit) ProtoMessage() {}
 
 func (x *SinkLimit) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[40]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6499,7 +6710,7 @@ type FailoverStatus struct {
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6511,7 +6722,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[41]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6602,7 +6813,7 @@ type Summary struct {
 
 func (x *Summary) Reset() {
 	*x = Summary{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6614,7 +6825,7 @@ func (x *Summary) String() string {
 func (*Summary) ProtoMessage() {}
 
 func (x *Summary) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[42]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6911,7 +7122,7 @@ type Remedy struct {
 
 func (x *Remedy) Reset() {
 	*x = Remedy{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6923,7 +7134,7 @@ func (x *Remedy) String() string {
 func (*Remedy) ProtoMessage() {}
 
 func (x *Remedy) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[43]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7195,7 +7406,7 @@ type Decision struct {
 
 func (x *Decision) Reset() {
 	*x = Decision{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7207,7 +7418,7 @@ func (x *Decision) String() string {
 func (*Decision) ProtoMessage() {}
 
 func (x *Decision) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[44]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7458,7 +7669,7 @@ type FieldChange struct {
 
 func (x *FieldChange) Reset() {
 	*x = FieldChange{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7470,7 +7681,7 @@ func (x *FieldChange) String() string {
 func (*FieldChange) ProtoMessage() {}
 
 func (x *FieldChange) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[45]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7548,7 +7759,7 @@ type Override struct {
 
 func (x *Override) Reset() {
 	*x = Override{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7560,7 +7771,7 @@ func (x *Override) String() string {
 func (*Override) ProtoMessage() {}
 
 func (x *Override) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[46]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7663,7 +7874,7 @@ type Figures struct {
 
 func (x *Figures) Reset() {
 	*x = Figures{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7675,7 +7886,7 @@ func (x *Figures) String() string {
 func (*Figures) ProtoMessage() {}
 
 func (x *Figures) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[47]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7922,7 +8133,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7934,7 +8145,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[48]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8083,7 +8294,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8095,7 +8306,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8342,7 +8553,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8354,7 +8565,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8428,13 +8639,14 @@ type SpecCheck struct {
 	xxx_hidden_NoRoom        bool                   `protobuf:"varint,8,opt,name=no_room,json=noRoom"`
 	xxx_hidden_Fetched       bool                   `protobuf:"varint,9,opt,name=fetched"`
 	xxx_hidden_OtherFormat   string                 `protobuf:"bytes,10,opt,name=other_format,json=otherFormat"`
+	xxx_hidden_Shown         string                 `protobuf:"bytes,11,opt,name=shown"`
 	unknownFields            protoimpl.UnknownFields
 	sizeCache                protoimpl.SizeCache
 }
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8446,7 +8658,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8527,6 +8739,13 @@ func (x *SpecCheck) GetOtherFormat() string {
 	return ""
 }
 
+func (x *SpecCheck) GetShown() string {
+	if x != nil {
+		return x.xxx_hidden_Shown
+	}
+	return ""
+}
+
 func (x *SpecCheck) SetId(v string) {
 	x.xxx_hidden_Id = v
 }
@@ -8567,6 +8786,10 @@ func (x *SpecCheck) SetOtherFormat(v string) {
 	x.xxx_hidden_OtherFormat = v
 }
 
+func (x *SpecCheck) SetShown(v string) {
+	x.xxx_hidden_Shown = v
+}
+
 func (x *SpecCheck) HasRefusedChange() bool {
 	if x == nil {
 		return false
@@ -8601,6 +8824,8 @@ type SpecCheck_builder struct {
 	Fetched bool
 	// Why that run is not proven to read a checkpoint or a native savepoint: BackendChanges TimersToHeap OtherOption Uncompared.
 	OtherFormat string
+	// Of ShowSeek: the offsets that the report has shown. Send them as seek.to, so that the seek does just that. Empty: not told.
+	Shown string
 }
 
 func (b0 SpecCheck_builder) Build() *SpecCheck {
@@ -8617,6 +8842,7 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 	x.xxx_hidden_NoRoom = b.NoRoom
 	x.xxx_hidden_Fetched = b.Fetched
 	x.xxx_hidden_OtherFormat = b.OtherFormat
+	x.xxx_hidden_Shown = b.Shown
 	return m0
 }
 
@@ -8632,7 +8858,7 @@ type StateFiles struct {
 
 func (x *StateFiles) Reset() {
 	*x = StateFiles{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8644,7 +8870,7 @@ func (x *StateFiles) String() string {
 func (*StateFiles) ProtoMessage() {}
 
 func (x *StateFiles) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8729,7 +8955,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8741,7 +8967,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8972,7 +9198,7 @@ type Scrub struct {
 
 func (x *Scrub) Reset() {
 	*x = Scrub{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8984,7 +9210,7 @@ func (x *Scrub) String() string {
 func (*Scrub) ProtoMessage() {}
 
 func (x *Scrub) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9188,7 +9414,7 @@ type Damage struct {
 
 func (x *Damage) Reset() {
 	*x = Damage{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9200,7 +9426,7 @@ func (x *Damage) String() string {
 func (*Damage) ProtoMessage() {}
 
 func (x *Damage) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9290,7 +9516,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9302,7 +9528,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9605,7 +9831,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9617,7 +9843,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9742,7 +9968,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9754,7 +9980,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9869,7 +10095,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9881,7 +10107,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10125,7 +10351,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10137,7 +10363,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10355,7 +10581,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10367,7 +10593,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10496,7 +10722,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10508,7 +10734,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10586,7 +10812,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10598,7 +10824,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10718,7 +10944,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10730,7 +10956,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10888,7 +11114,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10900,7 +11126,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10991,7 +11217,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11003,7 +11229,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11291,7 +11517,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x87\x14\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xbf\x14\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -11350,7 +11576,21 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x180 \x03(\v2\x19.waterwheel.flink.v1.SlotR\x05slots\x12\x1f\n" +
 	"\vslots_known\x181 \x01(\bR\n" +
 	"slotsKnown\x123\n" +
-	"\x06claims\x18< \x01(\v2\x1b.waterwheel.flink.v1.ClaimsR\x06claims\"\x81\x01\n" +
+	"\x06claims\x18< \x01(\v2\x1b.waterwheel.flink.v1.ClaimsR\x06claims\x126\n" +
+	"\x06inputs\x18@ \x03(\v2\x1e.waterwheel.flink.v1.InputPastR\x06inputs\"\xc2\x02\n" +
+	"\tInputPast\x12\x16\n" +
+	"\x06source\x18\x01 \x01(\tR\x06source\x12\x18\n" +
+	"\askipped\x18\x02 \x01(\x03R\askipped\x12\x16\n" +
+	"\x06places\x18\x03 \x01(\tR\x06places\x12\x1c\n" +
+	"\tforgotten\x18\x04 \x01(\x03R\tforgotten\x12\x10\n" +
+	"\x03cut\x18\x05 \x01(\x03R\x03cut\x12\x1d\n" +
+	"\n" +
+	"moved_back\x18\x06 \x01(\x03R\tmovedBack\x12(\n" +
+	"\x10began_by_options\x18\a \x01(\bR\x0ebeganByOptions\x122\n" +
+	"\x15began_after_retention\x18\b \x01(\bR\x13beganAfterRetention\x12*\n" +
+	"\x11has_unknown_start\x18\t \x01(\bR\x0fhasUnknownStart\x12\x12\n" +
+	"\x04more\x18\n" +
+	" \x01(\x05R\x04more\"\x81\x01\n" +
 	"\x04Slot\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
@@ -11570,7 +11810,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bfailover\x18\f \x01(\bR\bfailover\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xbd\x02\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xd3\x02\n" +
 	"\tSpecCheck\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
@@ -11582,7 +11822,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\ano_room\x18\b \x01(\bR\x06noRoom\x12\x18\n" +
 	"\afetched\x18\t \x01(\bR\afetched\x12!\n" +
 	"\fother_format\x18\n" +
-	" \x01(\tR\votherFormat\"T\n" +
+	" \x01(\tR\votherFormat\x12\x14\n" +
+	"\x05shown\x18\v \x01(\tR\x05shown\"T\n" +
 	"\n" +
 	"StateFiles\x12\x14\n" +
 	"\x05bytes\x18\x01 \x01(\x03R\x05bytes\x12\x1a\n" +
@@ -11719,7 +11960,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 75)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 76)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -11747,87 +11988,88 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*TaskManager)(nil),           // 23: waterwheel.flink.v1.TaskManager
 	(*StartFrom)(nil),             // 24: waterwheel.flink.v1.StartFrom
 	(*JobStatus)(nil),             // 25: waterwheel.flink.v1.JobStatus
-	(*Slot)(nil),                  // 26: waterwheel.flink.v1.Slot
-	(*Claims)(nil),                // 27: waterwheel.flink.v1.Claims
-	(*Claim)(nil),                 // 28: waterwheel.flink.v1.Claim
-	(*Source)(nil),                // 29: waterwheel.flink.v1.Source
-	(*Finding)(nil),               // 30: waterwheel.flink.v1.Finding
-	(*TaskLimit)(nil),             // 31: waterwheel.flink.v1.TaskLimit
-	(*ReplayStatus)(nil),          // 32: waterwheel.flink.v1.ReplayStatus
-	(*ReplayProgress)(nil),        // 33: waterwheel.flink.v1.ReplayProgress
-	(*Outdated)(nil),              // 34: waterwheel.flink.v1.Outdated
-	(*Explanation)(nil),           // 35: waterwheel.flink.v1.Explanation
-	(*Cause)(nil),                 // 36: waterwheel.flink.v1.Cause
-	(*RefusedChange)(nil),         // 37: waterwheel.flink.v1.RefusedChange
-	(*Fence)(nil),                 // 38: waterwheel.flink.v1.Fence
-	(*Output)(nil),                // 39: waterwheel.flink.v1.Output
-	(*SinkLimit)(nil),             // 40: waterwheel.flink.v1.SinkLimit
-	(*FailoverStatus)(nil),        // 41: waterwheel.flink.v1.FailoverStatus
-	(*Summary)(nil),               // 42: waterwheel.flink.v1.Summary
-	(*Remedy)(nil),                // 43: waterwheel.flink.v1.Remedy
-	(*Decision)(nil),              // 44: waterwheel.flink.v1.Decision
-	(*FieldChange)(nil),           // 45: waterwheel.flink.v1.FieldChange
-	(*Override)(nil),              // 46: waterwheel.flink.v1.Override
-	(*Figures)(nil),               // 47: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 48: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 49: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 50: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 51: waterwheel.flink.v1.SpecCheck
-	(*StateFiles)(nil),            // 52: waterwheel.flink.v1.StateFiles
-	(*Inventory)(nil),             // 53: waterwheel.flink.v1.Inventory
-	(*Scrub)(nil),                 // 54: waterwheel.flink.v1.Scrub
-	(*Damage)(nil),                // 55: waterwheel.flink.v1.Damage
-	(*Sign)(nil),                  // 56: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 57: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 58: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 59: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 60: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 61: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 62: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 63: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 64: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 65: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 66: waterwheel.flink.v1.Nack
-	nil,                           // 67: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 68: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 69: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 70: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 71: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 72: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 73: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 74: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 75: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 76: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 77: google.protobuf.Duration
-	(*History)(nil),               // 78: waterwheel.flink.v1.History
-	(*JobRequest)(nil),            // 79: waterwheel.flink.v1.JobRequest
+	(*InputPast)(nil),             // 26: waterwheel.flink.v1.InputPast
+	(*Slot)(nil),                  // 27: waterwheel.flink.v1.Slot
+	(*Claims)(nil),                // 28: waterwheel.flink.v1.Claims
+	(*Claim)(nil),                 // 29: waterwheel.flink.v1.Claim
+	(*Source)(nil),                // 30: waterwheel.flink.v1.Source
+	(*Finding)(nil),               // 31: waterwheel.flink.v1.Finding
+	(*TaskLimit)(nil),             // 32: waterwheel.flink.v1.TaskLimit
+	(*ReplayStatus)(nil),          // 33: waterwheel.flink.v1.ReplayStatus
+	(*ReplayProgress)(nil),        // 34: waterwheel.flink.v1.ReplayProgress
+	(*Outdated)(nil),              // 35: waterwheel.flink.v1.Outdated
+	(*Explanation)(nil),           // 36: waterwheel.flink.v1.Explanation
+	(*Cause)(nil),                 // 37: waterwheel.flink.v1.Cause
+	(*RefusedChange)(nil),         // 38: waterwheel.flink.v1.RefusedChange
+	(*Fence)(nil),                 // 39: waterwheel.flink.v1.Fence
+	(*Output)(nil),                // 40: waterwheel.flink.v1.Output
+	(*SinkLimit)(nil),             // 41: waterwheel.flink.v1.SinkLimit
+	(*FailoverStatus)(nil),        // 42: waterwheel.flink.v1.FailoverStatus
+	(*Summary)(nil),               // 43: waterwheel.flink.v1.Summary
+	(*Remedy)(nil),                // 44: waterwheel.flink.v1.Remedy
+	(*Decision)(nil),              // 45: waterwheel.flink.v1.Decision
+	(*FieldChange)(nil),           // 46: waterwheel.flink.v1.FieldChange
+	(*Override)(nil),              // 47: waterwheel.flink.v1.Override
+	(*Figures)(nil),               // 48: waterwheel.flink.v1.Figures
+	(*Home)(nil),                  // 49: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 50: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 51: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 52: waterwheel.flink.v1.SpecCheck
+	(*StateFiles)(nil),            // 53: waterwheel.flink.v1.StateFiles
+	(*Inventory)(nil),             // 54: waterwheel.flink.v1.Inventory
+	(*Scrub)(nil),                 // 55: waterwheel.flink.v1.Scrub
+	(*Damage)(nil),                // 56: waterwheel.flink.v1.Damage
+	(*Sign)(nil),                  // 57: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 58: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 59: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 60: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 61: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 62: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 63: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 64: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 65: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 66: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 67: waterwheel.flink.v1.Nack
+	nil,                           // 68: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 69: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 70: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 71: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 72: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 73: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 74: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 75: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 76: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 77: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 78: google.protobuf.Duration
+	(*History)(nil),               // 79: waterwheel.flink.v1.History
+	(*JobRequest)(nil),            // 80: waterwheel.flink.v1.JobRequest
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	67,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	75,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	75,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	68,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	68,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	76,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	76,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	69,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	69,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	70,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	70,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	76,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	71,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	77,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	71,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	72,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -11838,105 +12080,106 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	72,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	73,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	73,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	74,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	74,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	75,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	60,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	61,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	62,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	75,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	63,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	64,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	65,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	66,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	53,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	51,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	77,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	52,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
-	49,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	49,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	48,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	49,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
-	47,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
-	44,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
-	46,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	75,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
-	42,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
-	38,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
-	41,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
-	37,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	35,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	34,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	32,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
-	30,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
-	31,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
-	29,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
-	75,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	78,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
-	79,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
-	26,  // 73: waterwheel.flink.v1.JobStatus.slots:type_name -> waterwheel.flink.v1.Slot
-	27,  // 74: waterwheel.flink.v1.JobStatus.claims:type_name -> waterwheel.flink.v1.Claims
-	75,  // 75: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
-	28,  // 76: waterwheel.flink.v1.Claims.all:type_name -> waterwheel.flink.v1.Claim
-	75,  // 77: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	75,  // 78: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	33,  // 79: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	75,  // 80: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	75,  // 81: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	36,  // 82: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	43,  // 83: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	75,  // 84: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	75,  // 85: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	40,  // 86: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	39,  // 87: waterwheel.flink.v1.Fence.outputs:type_name -> waterwheel.flink.v1.Output
-	75,  // 88: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	43,  // 89: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	36,  // 90: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 91: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	75,  // 92: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	45,  // 93: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	75,  // 94: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	75,  // 95: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	75,  // 96: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	75,  // 97: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	77,  // 98: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	75,  // 99: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	75,  // 100: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	77,  // 101: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	50,  // 102: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	75,  // 103: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	75,  // 104: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	37,  // 105: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	75,  // 106: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	59,  // 107: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	58,  // 108: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	56,  // 109: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	54,  // 110: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	75,  // 111: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	55,  // 112: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	75,  // 113: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	75,  // 114: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	77,  // 115: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	77,  // 116: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	77,  // 117: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	57,  // 118: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	77,  // 119: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	77,  // 120: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	77,  // 121: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	75,  // 122: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	55,  // 123: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	75,  // 124: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	75,  // 125: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	75,  // 126: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	75,  // 127: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	75,  // 128: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	129, // [129:129] is the sub-list for method output_type
-	129, // [129:129] is the sub-list for method input_type
-	129, // [129:129] is the sub-list for extension type_name
-	129, // [129:129] is the sub-list for extension extendee
-	0,   // [0:129] is the sub-list for field type_name
+	61,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	62,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	63,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	76,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	64,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	65,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	66,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	67,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	54,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	52,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	78,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	53,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
+	50,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	50,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	49,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	50,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	48,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
+	45,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
+	47,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
+	76,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	43,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
+	39,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
+	42,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
+	38,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	36,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	35,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	33,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	31,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
+	32,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
+	30,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
+	76,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	79,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
+	80,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
+	27,  // 73: waterwheel.flink.v1.JobStatus.slots:type_name -> waterwheel.flink.v1.Slot
+	28,  // 74: waterwheel.flink.v1.JobStatus.claims:type_name -> waterwheel.flink.v1.Claims
+	26,  // 75: waterwheel.flink.v1.JobStatus.inputs:type_name -> waterwheel.flink.v1.InputPast
+	76,  // 76: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
+	29,  // 77: waterwheel.flink.v1.Claims.all:type_name -> waterwheel.flink.v1.Claim
+	76,  // 78: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	76,  // 79: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	34,  // 80: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	76,  // 81: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	76,  // 82: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	37,  // 83: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	44,  // 84: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	76,  // 85: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	76,  // 86: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	41,  // 87: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	40,  // 88: waterwheel.flink.v1.Fence.outputs:type_name -> waterwheel.flink.v1.Output
+	76,  // 89: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	44,  // 90: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	37,  // 91: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 92: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	76,  // 93: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	46,  // 94: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	76,  // 95: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	76,  // 96: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	76,  // 97: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	76,  // 98: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	78,  // 99: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	76,  // 100: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	76,  // 101: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	78,  // 102: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	51,  // 103: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	76,  // 104: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	76,  // 105: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	38,  // 106: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	76,  // 107: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	60,  // 108: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	59,  // 109: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	57,  // 110: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	55,  // 111: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	76,  // 112: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	56,  // 113: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	76,  // 114: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	76,  // 115: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	78,  // 116: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	78,  // 117: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	78,  // 118: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	58,  // 119: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	78,  // 120: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	78,  // 121: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	78,  // 122: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	76,  // 123: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	56,  // 124: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	76,  // 125: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	76,  // 126: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	76,  // 127: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	76,  // 128: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	76,  // 129: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	130, // [130:130] is the sub-list for method output_type
+	130, // [130:130] is the sub-list for method input_type
+	130, // [130:130] is the sub-list for extension type_name
+	130, // [130:130] is the sub-list for extension extendee
+	0,   // [0:130] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -11951,7 +12194,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   75,
+			NumMessages:   76,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
