@@ -84,7 +84,7 @@ public final class JobInput {
     }
 
     /**
-     * Gives each reader its past. Takes the job's newest snapshot if it starts from another, and the ids under which the guard has
+     * Gives each reader its past. Takes {@link Seek#newest}, and the ids under which the guard has
      * found each state at a start.
      */
     public void inherit(String newest, Map<String, String> earlierIds) throws IOException {

@@ -83,6 +83,9 @@ final class Reader {
     void takeSkips(RunPast earlier, Set<String> titles, Function<SourcePast, Records> which) {
         for (SourcePast other : earlier.findReadersOf(title(), titles)) {
             Records records = which.apply(other);
+            if (past.skipped.containsAll(records)) { // the job is down while its start asks for the ids of topics
+                continue;
+            }
             Set<String> topics = records.topics();
             if (!source.listTopics().isEmpty()) {
                 topics.retainAll(source.listTopics());

@@ -36,7 +36,7 @@ public final class Seek {
     /** A check is to answer with what the seek would do. */
     public final boolean isShown;
 
-    /** The job's newest snapshot, whose skips stay; empty: it starts from that one, or is to leave them behind. */
+    /** The checkpoints of the job's last run that has saved, whose skips stay whatever it starts from; empty: none. */
     public final String newest;
 
     /** A table, an operator or a topic; empty: the only source that can move, or that of the places. */

@@ -96,6 +96,13 @@ public final class Records implements Serializable {
         return findNext(keyOf(topic, partition), offset) == offset;
     }
 
+    public boolean containsAll(Records other) {
+        Records both = new Records();
+        both.addAll(this);
+        both.addAll(other);
+        return both.ranges.equals(ranges);
+    }
+
     /** The first of its offsets in a partition from one on, or Long.MAX_VALUE. */
     public long findNext(String key, long offset) {
         TreeMap<Long, Long> own = ranges.getOrDefault(key, new TreeMap<>());

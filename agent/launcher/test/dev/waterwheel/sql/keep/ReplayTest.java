@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.sql.Edit;
+import dev.waterwheel.sql.connectors.InputPast;
 import dev.waterwheel.sql.connectors.Past;
 import dev.waterwheel.sql.replay.Pasts;
 import java.io.IOException;
@@ -90,6 +91,21 @@ class ReplayTest {
                 .lines(Edit.NO_CONSENT);
         assertSays("by_key: keeps its state; since a replay it lacks what came before 1970-01-01 00:00:09Z", lines);
         assertSays("printed: keeps its state, as if", lines);
+    }
+
+    @Test
+    void skippedRecordsNeedNoConsentUnlessSomeAreNotKnown() {
+        Edit edit = over("whole", new Edit(ONE_MORE_AGGREGATE));
+        InputPast input = edit.pasts.apply(null).input;
+        input.skipped = 2;
+        input.places = "carts:0:7+9";
+        assertSays("2 records of source carts that a seek has skipped (carts:0:7+9)", edit.lines(Edit.NO_CONSENT));
+        assertFalse(replayed(edit).refuses());
+
+        input.cut = 1;
+        assertSays("skipped records of source carts that are not known", edit.lines(Edit.NO_CONSENT));
+        assertTrue(replayed(edit).refuses());
+        assertFalse(replayed(edit, "by_key").refuses());
     }
 
     @Test

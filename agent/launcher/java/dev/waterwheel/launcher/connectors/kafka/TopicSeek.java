@@ -90,7 +90,13 @@ final class TopicSeek implements MovableSource {
             Place place = new Place(key + ":0");
             partitions.add(new SeekPlan.Partition(place.topic, place.partition, positions.getOrDefault(key, -1L)));
         }
-        SeekOffsets.fill(partitions, -1, source);
+        try {
+            SeekOffsets.fill(partitions, -1, source);
+        } catch (SeekRefused e) {
+            boolean mayNotExist = !positions.isEmpty() && !positions.keySet().containsAll(records.keys());
+            String known = String.join(", ", new TreeSet<>(positions.keySet()));
+            throw mayNotExist ? new SeekRefused(e.getMessage() + ". The source has read the partitions " + known) : e;
+        }
         return SeekPlan.describeSkips(records, partitions);
     }
 
