@@ -185,13 +185,16 @@ func (e *ensuring) config(ports config.Ports, variables map[string]string) (conf
 	return cfg, nil
 }
 
-// settingVariables are those of the agent's environment, for settings that refer to it. The values stand in the run's
-// configuration file, which the users of the host cannot read; no process gets the environment itself.
+// settingVariables are those of spec.env and of the agent's environment, for settings that refer to them. The values stand in the
+// run's configuration file, which the users of the host cannot read; no process gets the environment itself.
 func (e *ensuring) settingVariables() map[string]string {
 	all := make(map[string]string)
 	for _, v := range os.Environ() {
 		name, value, _ := strings.Cut(v, "=")
 		all[name] = value
+	}
+	for _, v := range e.launch.Spec.Env {
+		all[v.Name] = v.Value
 	}
 	maps.Copy(all, e.secrets.Variables)
 	if dir := e.files(); dir != "" {

@@ -306,3 +306,16 @@ func TestTheVersionOfJavaStandsBesideIt(t *testing.T) {
 		}
 	}
 }
+
+func TestSettingsFindThePlainVariablesOfTheSpecFirst(t *testing.T) {
+	t.Setenv("REGION", "of the agent")
+	t.Setenv("ZONE", "of the agent")
+	var e ensuring
+	e.launch.Spec.Env = []flink.Variable{{Name: "REGION", Value: "plain"}, {Name: "KEY", Sealed: "key"}}
+	e.secrets.Variables = map[string]string{"KEY": "sealed"}
+
+	all := e.settingVariables()
+	if all["REGION"] != "plain" || all["KEY"] != "sealed" || all["ZONE"] != "of the agent" {
+		t.Errorf("REGION is %q, KEY %q and ZONE %q", all["REGION"], all["KEY"], all["ZONE"])
+	}
+}

@@ -51,7 +51,7 @@ func (s *settings) replaceVariables(values map[string]string) error {
 			return value
 		})
 		if missing != "" {
-			return fmt.Errorf("spec.flinkConfiguration[%q]: %q: the agent has no environment variable %s: set it where the agent is started, and restart the agent", e.Key, e.Value, missing)
+			return fmt.Errorf("spec.flinkConfiguration[%q]: %q: the agent has no environment variable %s: add it to spec.env, or set it where the agent is started and restart the agent", e.Key, e.Value, missing)
 		}
 	}
 	return nil
