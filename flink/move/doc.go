@@ -5,7 +5,7 @@
 // A move has these phases:
 //
 //	preparing   the target brings up a Flink cluster and checks program and state; the source works
-//	releasing   the source stops the job with a savepoint
+//	releasing   the source stops the job, with a savepoint or at a checkpoint
 //	starting    the target starts the job from it
 //	tidying     the source forgets the job
 //

@@ -14,7 +14,7 @@ type Phase string
 // The phases.
 const (
 	Preparing Phase = "Preparing" // the target checks whether it can run the job
-	Releasing Phase = "Releasing" // the source stops the job with a savepoint
+	Releasing Phase = "Releasing" // the source stops the job, with a savepoint or at a checkpoint
 	Starting  Phase = "Starting"  // the target starts it from there
 	Tidying   Phase = "Tidying"   // the source forgets the job
 	Returning Phase = "Returning" // the target stops what it began, for the source to go on

@@ -64,7 +64,7 @@ Both clusters need access to the same state storage. While a failover is blocked
 
 // steps say what happens in the phases of a move.
 var steps = map[move.Phase]string{
-	move.Preparing: "TO starts Flink and checks the program and the state", move.Releasing: "FROM stops the job with a savepoint",
+	move.Preparing: "TO starts Flink and checks the program and the state", move.Releasing: "FROM stops the job",
 	move.Starting: "TO starts the job", move.Tidying: "The job runs in TO; FROM cleans up",
 	move.Returning: "TO stops what it began", move.Undoing: "The job stays in FROM; TO cleans up",
 }

@@ -31,8 +31,10 @@ func TestMoveShowsTheStepsAndHowItEnded(t *testing.T) {
 		looks := 0
 		f.fail = func(string) error {
 			now := "Preparing"
-			if looks++; looks > 3 {
+			if looks++; looks > 4 {
 				now = phase
+			} else if looks == 4 {
+				now = "Releasing"
 			}
 			j := runningJob()
 			j.GetStatus().SetMove(flinkv1.Move_builder{
@@ -44,6 +46,9 @@ func TestMoveShowsTheStepsAndHowItEnded(t *testing.T) {
 		got := f.do(t.Context(), "", append([]string{"move", "clicks"}, strings.Fields(c.args)...)...)
 		if got.code != c.code || !strings.Contains(got.out+got.err, c.out) || !strings.Contains(got.err, "eu-2 starts Flink and checks the program") {
 			t.Errorf("%s: exit %d\n%s%s", phase, got.code, got.out, got.err)
+		}
+		if !strings.Contains(got.err, "eu-1 stops the job\n") { // it may do so at a checkpoint
+			t.Errorf("%s: the stop is told as:\n%s", phase, got.err)
 		}
 	}
 	f := &fakeHub{jobs: []*flinkv1.Job{runningJob()}}

@@ -205,7 +205,7 @@ func span(d time.Duration) string {
 // phases are the headlines of a move's steps.
 var phases = map[move.Phase]string{
 	move.Preparing: "The target checks whether it can run the job",
-	move.Releasing: "The source stops the job with a savepoint",
+	move.Releasing: "The source stops the job",
 	move.Starting:  "The target starts the job",
 	move.Tidying:   "The source is told to forget the job",
 	move.Returning: "The job returns to the source",
