@@ -246,9 +246,9 @@ const (
 	takingLastCheckpoint = "the job takes its last checkpoint before the switch"
 	cancelsAtCheckpoint  = "Canceling run %s at its last checkpoint, since run %s has fetched the state (%s)%s"
 	cancelsForMove       = "Canceling run %s at its last checkpoint, since the other cluster has fetched the state (%s)"
-	fetchUnfinished      = ". %s of state were left to download in the gap, because %s"
+	fetchUnfinished      = ". %s of state were left to download while the job stood still, because %s"
 	fetchLate            = "the time for the fetch ran out"
 	fetchStalled         = "the state changed faster than it was fetched"
 	savepointCopies      = "the savepoint copies %s, because "
-	stateWasCopied       = ". Its state was copied in the gap, because %s"
+	stateWasCopied       = ". The job stood still while its state was copied, because %s"
 )
