@@ -34,6 +34,7 @@ public enum Feature {
             "code/Bytecode",
             "code/Fingerprints",
             "code/Instructions",
+            "code/SourceLines",
             "code/TraitsReader",
             "connectors/kafka/Subscription"),
     SQL_EDITS("sql-edits"),

@@ -27,6 +27,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 
 /** Plans a script before and after an edit, and runs nothing. {A|B} is A before the edit and B after it. */
 public final class Edit {
@@ -170,6 +171,19 @@ public final class Edit {
                 "\n",
                 PlanStore.JSON.convertValue(
                         new Report(session, verdict).answer(snapshot, List.of()).get("statements"), String[].class));
+    }
+
+    /** The verdict as data, as a check gives it. */
+    public JsonNode data(Consent consent) {
+        Verdict verdict = verdict(consent);
+        verdict.taken().record();
+        return PlanStore.JSON.valueToTree(
+                new Report(session, verdict).answer(snapshot, List.of()).get("verdict"));
+    }
+
+    /** What a start throws that is refused. */
+    public Exception refuseStart() {
+        return new Report(session, verdict(NO_CONSENT)).refusal();
     }
 
     /** The sources and operators with keys that continue from state, sorted. */

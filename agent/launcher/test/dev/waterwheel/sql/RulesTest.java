@@ -128,7 +128,7 @@ class RulesTest {
         for (String version : List.of("1.20.5", "2.0.2", "2.1.3")) {
             edit.before.flinkVersion = version;
             edit.after.flinkVersion = version;
-            assertTrue(edit.refusal().matches(".*GroupAggregate.*TTL.*ways: empty]"), edit.refusal());
+            assertTrue(edit.refusal().matches(".*the aggregation.*TTL.*ways: empty]"), edit.refusal());
         }
         edit.after.flinkVersion = "2.2.1";
         assertEquals("", edit.refusal());
@@ -139,7 +139,7 @@ class RulesTest {
         Edit edit = new Edit("{|SET 'table.exec.state.ttl' = '7 d';} INSERT INTO printed SELECT firm, cents FROM "
                 + "(SELECT *, ROW_NUMBER() OVER (PARTITION BY firm ORDER BY cents) AS n FROM orders) WHERE n <= 3");
 
-        assertTrue(edit.refusal().matches(".*Rank.*TTL.*ways: empty]"), edit.refusal());
+        assertTrue(edit.refusal().matches(".*the top-N.*TTL.*ways: empty]"), edit.refusal());
     }
 
     @Test

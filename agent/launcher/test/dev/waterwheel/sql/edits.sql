@@ -249,7 +249,7 @@ INSERT INTO by_row SELECT '{eu|emea}' AS firm, cents FROM changes WHERE firm <> 
 -- refused: a text that differs only in its case: "status = 'new'" becomes "status = 'NEW'"
 INSERT INTO printed SELECT firm, SUM(cents) FROM changes WHERE status = '{new|NEW}' GROUP BY firm
 
--- refused: another measure of a pattern: Match
+-- refused: another measure of a pattern: MATCH_RECOGNIZE
 INSERT INTO printed SELECT firm, lowest FROM orders MATCH_RECOGNIZE (PARTITION BY firm ORDER BY p MEASURES {B|A}.id AS lowest PATTERN (A B) DEFINE B AS B.id < A.id)
 
 -- refused: another operation in the place of a copy: aggregation takes the place of table orders

@@ -31,6 +31,11 @@ public final class Traits {
         return isSameOperator && (steps.containsAll(other.steps) || other.steps.containsAll(steps));
     }
 
+    /** Counts the steps without state that come before both. */
+    public int countCommonSteps(Traits other) {
+        return (int) steps.stream().filter(other.steps::contains).count();
+    }
+
     /** Whether the selectors are known to differ. */
     public boolean hasOtherSelectors(Traits other) {
         return !selectors.isEmpty() && !other.selectors.isEmpty() && !selectors.equals(other.selectors);

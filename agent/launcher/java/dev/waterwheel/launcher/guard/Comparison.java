@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** What a program makes of all state of a snapshot, given what its owner allows. It reads and changes nothing. */
@@ -148,7 +149,8 @@ final class Comparison {
     /** Throws unless the program may start. */
     void refuseUnlessAccepted() {
         if (!refused.isEmpty() && accepted().isEmpty()) {
-            throw new StateRefused(refused.stream().map(this::reason).collect(Collectors.joining("; ")), id(), ways());
+            String reasons = refused.stream().map(this::reason).collect(Collectors.joining("; "));
+            throw new StateRefused(reasons, id(), ways()).withVerdict(toData());
         }
     }
 
@@ -183,6 +185,7 @@ final class Comparison {
         List<Map<String, Object>> lost = new ArrayList<>();
         refused.forEach(state -> lost.add(Map.of("name", reason(state), "uid", "", "bytes", state.bytes)));
         Map<String, Object> answer = new LinkedHashMap<>(Map.of("lost", lost, "statements", lines(), "unknown", ""));
+        answer.put("verdict", toData());
         if (!refused.isEmpty()) {
             List<String> names = refused.stream().map(this::label).collect(Collectors.toList());
             answer.put(
@@ -194,18 +197,40 @@ final class Comparison {
 
     /** A line for each operator that has or gets state, in the order of the program, and then those that are gone. */
     List<String> lines() {
+        return listOperators(this::line, operator -> operator.label + ": starts empty");
+    }
+
+    private <T> List<T> listOperators(Function<Held, T> ofState, Function<Operator, T> ofNew) {
         Map<Operator, Held> given = new HashMap<>();
         takers.forEach((state, operator) -> given.put(operator, state));
-        List<String> lines = new ArrayList<>();
+        List<T> all = new ArrayList<>();
         for (Operator operator : now.operators) {
             if (given.containsKey(operator)) {
-                lines.add(line(given.get(operator)));
+                all.add(ofState.apply(given.get(operator)));
             } else if (operator.stateful) {
-                lines.add(operator.label + ": starts empty");
+                all.add(ofNew.apply(operator));
             }
         }
-        refused.stream().filter(state -> !takers.containsKey(state)).forEach(state -> lines.add(line(state)));
-        return lines;
+        refused.stream().filter(state -> !takers.containsKey(state)).forEach(state -> all.add(ofState.apply(state)));
+        return all;
+    }
+
+    /** Returns what the agent reads as a StateVerdict. */
+    Map<String, Object> toData() {
+        String accepted = accepted();
+        List<String> ways = ways();
+        Function<Held, OperatorVerdict> ofState = state -> {
+            OperatorVerdict part =
+                    new OperatorVerdict(state, takers.get(state), verdicts.get(state), mayLackUid(state));
+            part.describeWays(accepted, ways, describeGuess(state));
+            return part;
+        };
+        return Map.of("parts", listOperators(ofState, OperatorVerdict::new));
+    }
+
+    /** Names the state that an operator gets only by its similarity; empty: it gets none in that way. */
+    private String describeGuess(Held state) {
+        return pairing.basisOf(state) == Pairing.Basis.GUESS ? "the state of the old " + state.writer.describe() : "";
     }
 
     private String line(Held state) {
@@ -224,7 +249,12 @@ final class Comparison {
     }
 
     private String reason(Held state) {
-        return label(state) + ", " + verdicts.get(state).reason + (mayLackUid(state) ? WITHOUT_UID : "");
+        String reason = String.join(", and ", verdicts.get(state).clauses);
+        String guess = describeGuess(state);
+        if (!guess.isEmpty()) {
+            return takers.get(state).describe() + ", " + reason + ". With keep it gets " + guess;
+        }
+        return label(state) + ", " + reason + (mayLackUid(state) ? WITHOUT_UID : "");
     }
 
     /** Whether a state has found no operator, while one without a uid has found no state. */

@@ -19,6 +19,7 @@ import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fields;
 import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.Restorable;
+import dev.waterwheel.launcher.code.SourceLines;
 import dev.waterwheel.launcher.code.TraitsReader;
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.guard.ProgramGraph.Operator;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.api.common.state.StateDescriptor;
 import org.apache.flink.api.common.typeutils.TypeSerializer;
@@ -80,6 +82,7 @@ final class GraphReader {
     private static final List<DeclaredMethod> SERIALIZERS =
             List.of(SPLIT_SERIALIZER, ENUMERATOR_SERIALIZER, WRITER_SERIALIZER, COMMITTABLE_SERIALIZER);
 
+    private static final int MOST_NAMED_INPUTS = 2;
     private static final int LONGEST_NAME = 80;
 
     private final StreamGraph graph;
@@ -108,6 +111,13 @@ final class GraphReader {
         for (Operator operator : described.operators) {
             int count = seen.merge(operator.label, 1, Integer::sum);
             operator.label += count > 1 ? " #" + count : "";
+        }
+        SourceLines lines = new SourceLines(classes);
+        for (StreamNode node : graph.getStreamNodes()) {
+            Operator operator = reader.read.get(node.getId());
+            if (operator.stateful && !operator.named) {
+                operator.whereabouts = reader.findWhereabouts(node, lines);
+            }
         }
         if (described.operators.stream().anyMatch(operator -> operator.table)) {
             SETTINGS.forEach((key, unset) -> described.settings.put(key, setting(graph, key, unset)));
@@ -159,6 +169,30 @@ final class GraphReader {
         // The operators after it name its columns by their aliases.
         outputs.put(operator, operator.table ? Digest.of(operator.lineage, query) : operator.lineage);
         return operator;
+    }
+
+    /** Returns a text such as "Job.java:42, after Filter at Job.java:40". */
+    private String findWhereabouts(StreamNode node, SourceLines lines) {
+        Operator operator = read.get(node.getId());
+        if (operator.table) { // the planner has named the steps before it, so only its sources tell a person where it
+            // is
+            return operator.upstream.stream()
+                    .filter(input -> input.role == Role.SOURCE)
+                    .map(source -> "after " + source.label)
+                    .sorted()
+                    .limit(MOST_NAMED_INPUTS)
+                    .collect(Collectors.joining(", "));
+        }
+        String inputs = node.getInEdges().stream()
+                .map(graph::getSourceVertex)
+                .map(input -> read.get(input.getId()).label
+                        + lines.locate(USER_FUNCTION.ofAny(code(input))).replaceFirst("^.", " at $0"))
+                .distinct()
+                .limit(MOST_NAMED_INPUTS)
+                .collect(Collectors.joining(" and "));
+        return Stream.of(lines.locate(USER_FUNCTION.ofAny(code(node))), inputs.replaceFirst("^.", "after $0"))
+                .filter(part -> !part.isEmpty())
+                .collect(Collectors.joining(", "));
     }
 
     private static String description(StreamNode node) {

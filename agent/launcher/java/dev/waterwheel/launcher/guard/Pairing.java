@@ -18,6 +18,8 @@ import java.util.stream.IntStream;
  * DataStream API by their {@link Traits}.
  */
 final class Pairing {
+    private static final int MOST_COUNTED_STEPS = 1000;
+
     /** Why an operator gets a state. */
     enum Basis {
         /** Flink would give it the state too. */
@@ -164,12 +166,15 @@ final class Pairing {
         }
         boolean sameFeeders = old.traits != null && old.traits.feeders.equals(operator.traits.feeders);
         boolean sameTurn = old.looksLike(operator) && turnOf(old, before) == turnOf(operator, now);
+        boolean sameSteps = old.traits != null && old.traits.steps.equals(operator.traits.steps);
+        int commonSteps = old.traits == null ? 0 : old.traits.countCommonSteps(operator.traits);
         int score = 0;
         for (boolean sign :
-                List.of(sameName, sameCode, sameKind, sameFeeders, old.layout.equals(operator.layout), sameTurn)) {
+                List.of(sameName, sameCode, sameKind, sameFeeders, old.layout.equals(operator.layout), sameSteps)) {
             score = 2 * score + (sign ? 1 : 0);
         }
-        return score;
+        score = (MOST_COUNTED_STEPS + 1) * score + Math.min(commonSteps, MOST_COUNTED_STEPS);
+        return 2 * score + (sameTurn ? 1 : 0);
     }
 
     private static boolean hasSameSortOfState(Operator old, Operator operator) {

@@ -50,13 +50,17 @@ public final class ProgramGraph {
         OTHER
     }
 
-    /** One operator. All texts but the label are digests. */
+    /** One operator. All texts but its label and its whereabouts are digests. */
     public static final class Operator {
         /** Under which Flink stores its state. */
         public String id = "";
 
         /** For people; unique in the graph. */
         public String label = "";
+
+        /** For people: where its function is written, and what comes before it. Empty: not known. */
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        public String whereabouts = "";
 
         /** The program has given it a uid. Otherwise its id follows from its position in the graph. */
         public boolean named;
@@ -137,6 +141,11 @@ public final class ProgramGraph {
                 name = AFTER_NAME.matcher(label).replaceFirst("");
             }
             return name;
+        }
+
+        /** Its label, and where a person finds it if it has no uid. Several can have one name. */
+        String describe() {
+            return named || whereabouts.isEmpty() ? label : label + " (" + whereabouts + ")";
         }
 
         /** Whether the two agree in all that each launcher has saved, apart from ids and input. */

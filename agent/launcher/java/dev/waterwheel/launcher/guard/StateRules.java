@@ -78,7 +78,7 @@ public final class StateRules {
         return Stream.of(
                         changedMeaning().or(() -> physical), match, changedKey(), left.filter(Verdict::refuses), unread)
                 .flatMap(Optional::stream)
-                .reduce((first, next) -> new Verdict(first.kind, first.reason + ", and " + next.reason))
+                .reduce(Verdict::and)
                 .or(() -> left)
                 .orElseGet(this::proof);
     }
@@ -89,7 +89,10 @@ public final class StateRules {
                     Kind.DOUBTFUL, "which gets another id for lack of a uid, and may then repeat its last commit");
         }
         if (pairing.basisOf(state) == Basis.GUESS) {
-            return refusal(Kind.DOUBTFUL, "which no uid links to its state (keep gives it that of " + old.label + ")");
+            return Optional.of(new Verdict(
+                    Kind.DOUBTFUL,
+                    "which no uid links to its state (keep gives it that of " + old.label + ")",
+                    List.of("which is not proven to be an operator of the old program, since no uid links it to one")));
         }
         return Optional.empty();
     }

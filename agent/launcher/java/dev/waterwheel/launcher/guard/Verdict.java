@@ -1,5 +1,8 @@
 package dev.waterwheel.launcher.guard;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** What becomes of the state of one operator. */
 final class Verdict {
     enum Kind {
@@ -17,12 +20,27 @@ final class Verdict {
 
     final Kind kind;
 
-    /** Of a refusal, it follows the operator's name and a comma. */
+    /** It counts for the id of a change, so its words stay. */
     final String reason;
 
+    /** The same for people. Of a refusal, each can follow the operator's name and a comma. */
+    final List<String> clauses;
+
     Verdict(Kind kind, String reason) {
+        this(kind, reason, List.of(reason));
+    }
+
+    Verdict(Kind kind, String reason, List<String> clauses) {
         this.kind = kind;
         this.reason = reason;
+        this.clauses = clauses;
+    }
+
+    /** Returns a verdict of this kind with the reasons of both. */
+    Verdict and(Verdict next) {
+        List<String> both = new ArrayList<>(clauses);
+        both.addAll(next.clauses);
+        return new Verdict(kind, reason + ", and " + next.reason, both);
     }
 
     static Verdict notKnown(String reason) {

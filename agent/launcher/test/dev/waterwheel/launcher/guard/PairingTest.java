@@ -18,6 +18,7 @@ import org.apache.flink.api.common.serialization.SimpleStringEncoder;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.file.sink.FileSink;
 import org.apache.flink.core.fs.Path;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.JsonNode;
 import org.apache.flink.streaming.api.datastream.DataStream;
 import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -171,7 +172,7 @@ class PairingTest {
             Comparison asked = compare(before, now);
             assertRefused(
                     asked,
-                    "totals (uid t), which no uid links to its state (keep gives it that of totals)",
+                    "totals (uid t), which is not proven to be an operator of the old program, since no uid links it to one. With keep it gets the state of the old totals (after ",
                     "empty, keep");
 
             Comparison kept = compare(before, now, "id", asked.id(), "state", "keep");
@@ -230,9 +231,42 @@ class PairingTest {
 
         assertEquals("x", moves(compare(before, now)).get("x"));
         assertRefused(
-                compare(released(before), now),
-                "x, which no uid links to its state (keep gives it that of x)",
-                "empty, keep");
+                compare(released(before), now), "With keep it gets the state of the old x (after ", "empty, keep");
+    }
+
+    @Test
+    void keepFollowsTheStepsBeforeAnOperator() throws IOException {
+        Comparison asked = compare(countAboveOne(), countAllAndAboveOne());
+        Comparison kept = compare(countAboveOne(), countAllAndAboveOne(), "id", asked.id(), "state", "keep");
+
+        assertEquals(SECOND, moves(kept).get(FIRST));
+    }
+
+    @Test
+    void aGuessNamesTheLinesOfBothOperators() throws IOException {
+        Comparison asked = compare(countAboveOne(), countAllAndAboveOne());
+        JsonNode data = Answer.JSON.valueToTree(asked.answer().get("verdict"));
+        JsonNode guessed = data.get("parts").get(2);
+        String where = " \\(PairingTest.java:\\d+, after Filter at PairingTest.java:\\d+\\)";
+
+        assertEquals(List.of("KeepsState", "New", "Refused"), data.findValuesAsText("outcome"));
+        assertTrue(guessed.get("name").asText().matches(SECOND + where), guessed.toString());
+        assertTrue(guessed.at("/ways/1/effect").asText().matches("with keep, .* the old " + FIRST + where));
+        Throwable[] ofStart =
+                assertThrows(StateRefused.class, asked::refuseUnlessAccepted).getSuppressed();
+        assertEquals("the verdict: {\"verdict\":" + data + "}", ofStart[0].getMessage());
+    }
+
+    private static ProgramGraph countAboveOne() {
+        return branches("a", all -> above(1, all).keyBy(n -> n % 2).reduce((count, n) -> count + 1));
+    }
+
+    /** The function is edited too, so no rule finds the old operator. */
+    private static ProgramGraph countAllAndAboveOne() {
+        return branches(
+                "b",
+                all -> List.of(all, above(1, all))
+                        .forEach(numbers -> numbers.keyBy(n -> n % 2).reduce((count, n) -> 1 + count)));
     }
 
     @Test

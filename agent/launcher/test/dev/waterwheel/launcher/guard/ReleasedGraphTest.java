@@ -142,6 +142,8 @@ class ReleasedGraphTest {
         JsonNode answer = Answer.JSON.valueToTree(
                 compareWith(program("SUM(cents), SUM(pieces)")).answer());
 
-        assertEquals(List.of("GroupAggregate, whose query differs"), answer.findValuesAsText("name"));
+        assertEquals(
+                List.of("GroupAggregate, whose query differs"),
+                answer.path("lost").findValuesAsText("name"));
     }
 }

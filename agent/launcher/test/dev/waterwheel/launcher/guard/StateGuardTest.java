@@ -211,7 +211,9 @@ class StateGuardTest {
                 lines(edit(e -> e.days = 2), snapshot).get(3));
         assertEquals(
                 List.of("Window (uid window), whose state window-contents has another type"),
-                check(edit(e -> e.textWindow = true), snapshot, CLASSES).findValuesAsText("name"));
+                check(edit(e -> e.textWindow = true), snapshot, CLASSES)
+                        .path("lost")
+                        .findValuesAsText("name"));
 
         ClassLoader withoutBasket = new ClassLoader(CLASSES) {
             @Override

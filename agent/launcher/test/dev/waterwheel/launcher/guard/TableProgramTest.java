@@ -68,7 +68,9 @@ class TableProgramTest {
     void sumsThatChangePlacesAreRefused() {
         JsonNode answer = compare(program(SUMS), program(SWAPPED));
 
-        assertEquals(List.of("GroupAggregate, whose query differs"), answer.findValuesAsText("name"));
+        assertEquals(
+                List.of("GroupAggregate, whose query differs"),
+                answer.path("lost").findValuesAsText("name"));
         assertEquals("[\"GroupAggregate\"]", answer.at("/change/empty").toString());
         assertTrue(answer.at("/change/keep").asBoolean());
         assertEquals("Source: scans" + NOT_KNOWN, answer.at("/statements/0").asText());
@@ -98,7 +100,8 @@ class TableProgramTest {
                 "path=/other | Source: scans, which reads another path, topic, server or table"
             })
     void anotherSettingIsRefused(String setting, String reason) {
-        List<String> reasons = compare(program(SUMS), program(SUMS, setting)).findValuesAsText("name");
+        List<String> reasons =
+                compare(program(SUMS), program(SUMS, setting)).path("lost").findValuesAsText("name");
 
         assertTrue(reasons.contains(reason), reasons.toString());
     }
@@ -207,7 +210,7 @@ class TableProgramTest {
                 List.of(
                         "GroupAggregate, which shares changing rows with a refused operator",
                         "GroupAggregate #2, which is new, and may get changes of rows that it has not seen"),
-                changing.findValuesAsText("name"));
+                changing.path("lost").findValuesAsText("name"));
     }
 
     @Test
@@ -262,7 +265,9 @@ class TableProgramTest {
         assertTrue(
                 otherFunctions.at("/statements/1").asText().startsWith("GroupAggregate: not known"),
                 otherFunctions.toString());
-        assertEquals(List.of("GroupAggregate, whose query differs"), otherQuery.findValuesAsText("name"));
+        assertEquals(
+                List.of("GroupAggregate, whose query differs"),
+                otherQuery.path("lost").findValuesAsText("name"));
     }
 
     @Test

@@ -38,7 +38,7 @@ class MatchingTest {
 
     @Test
     void otherKeysOrContentsLoseTheState() {
-        List<String> changed = List.of("GroupAggregate, whose sources, keys or contents change");
+        List<String> changed = List.of("the saved state of the aggregation does not fit the new query");
 
         assertEquals(
                 changed,
@@ -50,7 +50,7 @@ class MatchingTest {
     @Test
     void aRemovedStatementLosesItsState() {
         assertEquals(
-                List.of("GroupAggregate, whose statement is gone"),
+                List.of("the statement is removed, so nothing takes the state of the aggregation"),
                 losses(
                         "INSERT INTO printed SELECT firm, cents FROM orders {; INSERT INTO dropped SELECT firm, SUM(cents) FROM orders GROUP BY firm|}"));
     }
@@ -58,7 +58,7 @@ class MatchingTest {
     @Test
     void anotherPathLosesOnlyThePosition() {
         assertEquals(
-                List.of("source files, which gets another topic, path or table"),
+                List.of("source files gets another topic, path or table"),
                 losses(
                         "CREATE TABLE files (firm STRING) WITH ('connector' = 'filesystem', 'format' = 'csv', 'path' = '/{old|new}');"
                                 + "INSERT INTO printed SELECT firm, COUNT(*) FROM files GROUP BY firm"));
@@ -87,7 +87,7 @@ class MatchingTest {
         assertEquals("", edit.refusal());
 
         edit.before.steps.get(join.step).fields.set(0, "status");
-        assertTrue(edit.refusal().contains("Join, whose sources, keys or contents change"), edit.refusal());
+        assertTrue(edit.refusal().contains("the saved state of the join does not fit"), edit.refusal());
     }
 
     private static String idOf(Plan plan, String label) {

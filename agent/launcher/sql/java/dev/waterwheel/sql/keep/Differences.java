@@ -138,7 +138,7 @@ public final class Differences {
 
     private void doubtAllState(Likeness likeness) {
         String reason = matching.before.tree == null && after.tree != null
-                ? "whose state an older agent saved without the facts to judge this edit (one start with the statements that wrote it adds them)"
+                ? "whose state was saved by an older agent, without the facts to judge this edit (one start with the statements that wrote it adds them)"
                 : "for whose statement no rule says which edits keep its state";
         after.operators.stream()
                 .filter(now -> likeness.edited && now.stateful && matching.predecessors.containsKey(now))

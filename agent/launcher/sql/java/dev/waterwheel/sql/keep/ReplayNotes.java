@@ -15,6 +15,14 @@ import java.util.stream.Collectors;
 public final class ReplayNotes {
     private ReplayNotes() {}
 
+    /** Returns all that a person must know before a replay that is possible, in sentences, the most important first. */
+    public static List<String> all(Replay replay) {
+        List<String> notes = new ArrayList<>();
+        notes.addAll(losses(replay).isEmpty() ? List.of("It is exact") : losses(replay));
+        course(replay).forEach(note -> notes.add(note.replaceFirst("^source ", "Source ")));
+        return notes;
+    }
+
     /** In sentences, one for all tables that lose the same. */
     public static List<String> losses(Replay replay) {
         Map<String, List<String>> names = new LinkedHashMap<>();

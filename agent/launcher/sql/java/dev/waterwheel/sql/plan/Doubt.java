@@ -16,6 +16,7 @@ public final class Doubt {
     /** Identities of the tables whose results depend on it. */
     public final Set<String> tables;
 
+    /** For people: its step or operator, in the words of SQL. */
     public final String label;
 
     /** For people: the operator, or the difference in the SQL. */
@@ -41,7 +42,7 @@ public final class Doubt {
         this.step = number;
         operator = null;
         tables = step.tables;
-        label = step.label;
+        label = SqlWords.of(step.label);
         subject = label;
         this.reason = reason;
         rank = kind == Kind.FOLLOWING ? LAST : 0;
@@ -52,7 +53,7 @@ public final class Doubt {
         this.step = number;
         operator = null;
         tables = Set.of(unclaimed.insert().table);
-        label = step.label;
+        label = SqlWords.of(step.label);
         subject = unclaimed.text;
         reason = unclaimed.reason.isEmpty()
                 ? unclaimed.concernsAPosition() ? "so the source's position may point into other data" : ""
@@ -65,10 +66,23 @@ public final class Doubt {
         step = operator.stateful ? operator.step : -1;
         this.operator = operator;
         tables = operator.feeds.keySet();
-        label = operator.label;
+        label = SqlWords.of(operator.label);
         subject = label;
         this.reason = reason;
         rank = kind == Kind.FOLLOWING ? LAST : 0;
         this.kind = kind;
+    }
+
+    /** Whether it is a difference in the SQL, and not a fact about an operator. */
+    public boolean isOfTheSql() {
+        return !subject.equals(label);
+    }
+
+    /** Returns subject and reason as a clause that stands alone. */
+    public String toClause() {
+        if (reason.isEmpty()) {
+            return subject;
+        }
+        return subject + (", " + reason).replaceFirst("^, which ", " ").replaceFirst("^, whose ", ": its ");
     }
 }

@@ -26,13 +26,16 @@ public final class Matching {
 
     private final Map<Plan.Operator, Plan.Operator> successors = new HashMap<>();
     private final Map<String, List<Plan.Operator>> byRole;
-    private final Snapshot snapshot;
+    public final Snapshot snapshot;
 
     /** State that the statements for one table no longer have. */
     public static final class Loss {
         /** The table's identity; empty: not known. */
         public final String table;
+
+        /** For people: a clause in the words of SQL. */
         public final String what;
+
         public final long bytes;
 
         /** Null: not known. */
@@ -70,7 +73,7 @@ public final class Matching {
             if (old == null && snapshot.hasState(id)) {
                 losses.add(new Loss("", null, "operator " + id + ", for which the snapshot has no plan", state));
             } else if (snapshot.hasState(id)) {
-                old.feeds.keySet().forEach(table -> whyLost(old, table).ifPresent(why -> losses.add(new Loss(table, old, old.label + ", " + why, state))));
+                old.feeds.keySet().forEach(table -> whyLost(old, table).ifPresent(why -> losses.add(new Loss(table, old, String.format(why, SqlWords.of(old.label)), state))));
             }
         });
     }
@@ -155,12 +158,12 @@ public final class Matching {
                 }));
     }
 
-    /** Why the statements for a table lose the state of an operator; empty: they do not. */
+    /** Why the statements for a table lose the state of an operator, as a format for its name; empty: they do not. */
     private Optional<String> whyLost(Plan.Operator old, String table) {
         Plan.Operator now = successors.get(old);
         Plan.Inserts inserts = after.inserts.get(table);
         if (inserts == null) {
-            return Optional.ofNullable(now == null ? "whose statement is gone" : null);
+            return Optional.ofNullable(now == null ? "the statement is removed, so nothing takes the state of %s" : null);
         }
         if (old.sink && inserts.standIn) {
             return Optional.empty();
@@ -173,11 +176,11 @@ public final class Matching {
             return Optional.empty();
         }
         if (others.isEmpty()) {
-            return Optional.of(isRemoved(old, table) ? "which it no longer has" : "whose sources, keys or contents change");
+            return Optional.of(isRemoved(old, table) ? "%s is removed, so nothing takes its state" : "the saved state of %s does not fit the new query");
         }
         if (others.stream().noneMatch(other -> other.locations.containsAll(old.locations))) {
-            return Optional.of("which gets another topic, path or table");
+            return Optional.of("%s gets another topic, path or table");
         }
-        return Optional.of(emptyTwin ? "which Flink would split, or which fits several operators" : "which is gone, or which Flink would merge with another");
+        return Optional.of(emptyTwin ? "Flink would split %s, or its state fits several parts of the query" : "%s is removed, or Flink would merge it with another");
     }
 }

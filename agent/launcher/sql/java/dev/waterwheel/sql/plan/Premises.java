@@ -184,7 +184,7 @@ public final class Premises {
         if (!isStandIn(now) && !survivesChangeOfTtl(old, now, matching.after.flinkVersion)) {
             doubt(
                     number,
-                    "whose state this Flink cannot restore when a TTL (table.exec.state.ttl, STATE_TTL) is added or removed",
+                    "whose state has a form that this Flink cannot restore when a TTL (table.exec.state.ttl, STATE_TTL) is added or removed",
                     Doubt.Kind.UNREADABLE);
         }
         String key = findAddressKey(now, old);

@@ -145,11 +145,7 @@ final class Edit {
                 found = before.next().equals(value);
             }
             if (!found) {
-                add(
-                        Kind.HELD,
-                        was,
-                        is,
-                        Wording.change("what the " + is.label() + " holds", was.held(), is.held(), ", "));
+                add(Kind.HELD, was, is, Wording.ofHeld("the " + is.label(), was.held(), is.held()));
                 return;
             }
         }

@@ -111,6 +111,15 @@ final class Wording {
         return what + " " + was + (was.equals(is) ? " gets another order" : " becomes " + is);
     }
 
+    /** Says what an operation would read from its state, and has not put there. */
+    static String ofHeld(String operation, Collection<Value> old, Collection<Value> now) {
+        List<Value> added = without(now, old);
+        if (added.isEmpty() || readAlike(old, now)) {
+            return change("the row that " + operation + " saves", old, now, ", ");
+        }
+        return operation + " now needs " + quoted(added, ", ") + ", which it has not saved for earlier rows";
+    }
+
     /** Whether the values that differ have the same texts. */
     static boolean readAlike(Collection<Value> old, Collection<Value> now) {
         List<Value> gone = without(old, now);
