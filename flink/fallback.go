@@ -13,6 +13,7 @@ type Version struct {
 type SpecRefusal struct {
 	Reason, Message string
 	Change          RefusedChange `json:",omitzero"` // only the hub keeps it: no order has it
+	Verdict         *StateVerdict `json:",omitzero"` // it goes with Change
 }
 
 // Fallback has the earlier versions that a job needs until its spec has settled. The hub keeps them, so that they outlive the

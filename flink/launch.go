@@ -132,6 +132,8 @@ type Refusal struct {
 	Cause Cause
 	// Change is set if the program refused to start because of the job's state.
 	Change RefusedChange `json:",omitzero"`
+	// Verdict goes with Change; nil: an older launcher refused.
+	Verdict *StateVerdict `json:",omitzero"`
 	// Format is why, with RefusedFormat.
 	Format SwitchObstacle `json:",omitzero"`
 }

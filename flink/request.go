@@ -34,6 +34,8 @@ type Check struct {
 	Message string
 	Report  string `json:",omitzero"` // see Graph
 	Shown   string `json:",omitzero"` // see Graph
+	// Verdict is what Report says, as data; nil: no state was compared, or an older launcher answered.
+	Verdict *StateVerdict `json:",omitzero"`
 	// StateProven is set if it passed, and the spec is proven to take all state of the job.
 	StateProven bool `json:",omitzero"`
 	// NoRoom is set if it was not made for that reason.
@@ -44,4 +46,10 @@ type Check struct {
 	Fetched bool `json:",omitzero"`
 	// OtherFormat is why such a run is not proven to read a checkpoint or a native savepoint of the job.
 	OtherFormat SwitchObstacle `json:",omitzero"`
+}
+
+func (c Check) equal(o Check) bool {
+	hasSameVerdict := c.Verdict.Equal(o.Verdict)
+	c.Verdict = o.Verdict
+	return hasSameVerdict && c == o
 }

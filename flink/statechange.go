@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -59,6 +60,19 @@ func (r RefusedChange) Warning(state string) string {
 		warning += ". " + totalsBeginAtZero
 	}
 	return warning
+}
+
+// Points is what a person must know of a way, beside what a verdict says of each part.
+func (r RefusedChange) Points(state string, v *StateVerdict) []string {
+	switch {
+	case state == StateReplay:
+		return slices.Clone(v.ReplayNotes)
+	case state == StateKeep:
+		return []string{"Results can be wrong, without any error"}
+	case r.SQL:
+		return []string{totalsBeginAtZero}
+	}
+	return []string{"The state that does not fit is lost, and all other state stays"}
 }
 
 const totalsBeginAtZero = "Totals begin at zero and overwrite the table, while sources of appended rows keep their position"
@@ -117,22 +131,33 @@ func (r RefusedChange) Advice(job string, newest int32) []string {
 func (r RefusedChange) advice(how func(StateChange) string) (sentences []string) {
 	for _, way := range r.Ways() {
 		switch {
-		case way.LoseHistory != "":
-			sentences = append(sentences, "To replay and lose history: "+how(way), r.Warning(StateReplay))
 		case way.State == StateReplay:
-			sentences = append(sentences, "To replay the sources: "+how(way), r.Warning(StateReplay))
+			sentences = append(sentences, way.Purpose()+": "+how(way), r.Warning(StateReplay))
 		case way.State == StateKeep:
-			sentences = append(sentences, "To keep the state, at the risk of wrong results: "+how(way))
+			sentences = append(sentences, way.Purpose()+": "+how(way))
 		case r.Operators == "":
 			sentences = append(sentences, "To let the named operators start empty: "+how(way))
 		default:
-			sentences = append(sentences, "To let operators start empty: "+how(way), "These start empty then: "+r.Operators)
+			sentences = append(sentences, way.Purpose()+": "+how(way), "These start empty then: "+r.Operators)
 		}
 		if way.State == StateEmpty && r.SQL {
 			sentences = append(sentences, totalsBeginAtZero)
 		}
 	}
 	return sentences
+}
+
+// Purpose begins the sentence that advises the value.
+func (c StateChange) Purpose() string {
+	switch {
+	case c.LoseHistory != "":
+		return "To replay and lose history"
+	case c.State == StateReplay:
+		return "To replay the sources"
+	case c.State == StateKeep:
+		return "To keep the state, at the risk of wrong results"
+	}
+	return "To let operators start empty"
 }
 
 // Command is the command line that sets the value for a job.

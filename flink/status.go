@@ -119,6 +119,8 @@ type Status struct {
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
+	// Verdict is that of the refused order, or else of the statements that are right only from an edit on; nil: there is none.
+	Verdict *StateVerdict `json:",omitzero"`
 	// Claims are what its sources use alone; nil: not known.
 	Claims *Claims `json:",omitzero"`
 	// History has the outcomes of intents, and no open ones; nil: the agent keeps none.
@@ -197,7 +199,7 @@ func (s Status) Equal(o Status) bool {
 	if !slices.Equal(s.Sources, o.Sources) || !s.ReadAnewAt.Equal(o.ReadAnewAt) || !s.History.Equal(o.History) {
 		return false
 	}
-	if !s.Claims.Equal(o.Claims) || !slices.Equal(s.Inputs, o.Inputs) {
+	if !s.Claims.Equal(o.Claims) || !slices.Equal(s.Inputs, o.Inputs) || !s.Verdict.Equal(o.Verdict) {
 		return false
 	}
 	if !slices.Equal(s.Slots, o.Slots) || s.SlotsKnown != o.SlotsKnown || !s.RestsSince.Equal(o.RestsSince) || !slices.Equal(s.Captures, o.Captures) {
@@ -210,7 +212,7 @@ func (s Status) Equal(o Status) bool {
 		s.RecordedRestart == o.RecordedRestart && s.RefusedChange == o.RefusedChange && s.SettledRestart == o.SettledRestart && s.Outdated == o.Outdated &&
 		s.State == o.State && s.Term == o.Term && s.Run == o.Run && s.Flink == o.Flink &&
 		s.Snapshot == o.Snapshot && s.Restored == o.Restored && s.Situation == o.Situation &&
-		s.Message == o.Message && s.Gone == o.Gone && s.Inventory.Equal(o.Inventory) && s.Check == o.Check && s.Outage == o.Outage && s.Files == o.Files &&
+		s.Message == o.Message && s.Gone == o.Gone && s.Inventory.Equal(o.Inventory) && s.Check.equal(o.Check) && s.Outage == o.Outage && s.Files == o.Files &&
 		s.Links.FlinkUI == o.Links.FlinkUI &&
 		s.Links.CheckpointsDir == o.Links.CheckpointsDir && s.Links.SavepointsDir == o.Links.SavepointsDir
 }

@@ -6,6 +6,8 @@ type Graph struct {
 	Lost     []LostState `json:",omitempty"` // state that it would have to take, and has no operator for
 	Unread   string      `json:",omitempty"` // why the state could not be compared with it
 	Report   string      `json:",omitempty"` // a line for each statement or operator, with what becomes of its state
+	// Verdict is what Report says, as data; nil: an older launcher answered.
+	Verdict *StateVerdict `json:",omitzero"`
 	// Shown is set by the check of a seek: the places in its Report, as the Seek that does just that has them.
 	Shown string `json:",omitzero"`
 	// Unproven is how many statements or operators the check could not compare with the state.

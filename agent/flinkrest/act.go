@@ -97,6 +97,7 @@ func (c *Client) Plan(ctx context.Context, endpoint string, p flink.Program, sna
 	graph.Vertices, graph.Options = answer.vertices(), c.compareOptions(ctx, endpoint, p, snapshot)
 	if snapshot != "" || p.EntryClass == flink.SQLRunner || p.ShowsSeek { // else the name is the program's own
 		graph.Report, graph.Unproven = report(answer.Plan.Name)
+		graph.Verdict = readVerdict(answer.Plan.Name)
 	}
 	if p.ShowsSeek {
 		graph.Shown = readShown(answer.Plan.Name)

@@ -90,8 +90,12 @@ func readStateRefusal(raw []byte) *flink.Refusal {
 		return readFormatRefusal(raw)
 	}
 	reasons, losing, losses, operators, id, ways := found[1], found[2], found[3], found[4], found[5], found[6]
+	verdict := readVerdictOfStart(body.Errors)
+	if verdict != nil && len(verdict.ReplayNotes) > 0 {
+		losses = strings.Join(verdict.ReplayNotes, ". ")
+	}
 	return &flink.Refusal{
-		Kind: flink.RefusedProgram, Cause: flink.Cause{Message: failure.OneLine(reasons)},
+		Kind: flink.RefusedProgram, Cause: flink.Cause{Message: failure.OneLine(reasons)}, Verdict: verdict,
 		Change: flink.RefusedChange{
 			ID: id, Empty: strings.Contains(ways, flink.StateEmpty), Keep: strings.Contains(ways, flink.StateKeep),
 			Operators: failure.OneLine(operators), Replay: strings.Contains(ways, flink.StateReplay),

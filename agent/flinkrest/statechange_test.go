@@ -2,6 +2,7 @@ package flinkrest_test
 
 import (
 	"errors"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -58,6 +59,22 @@ func TestSubmitReadsTheChangeAtTheEndOfALongRefusal(t *testing.T) {
 		if !ok || r.Change != want || !strings.HasPrefix(r.Cause.Message, "count differs; ") {
 			t.Errorf("%s: %.200v, want %+v", end, err, want)
 		}
+	}
+}
+
+func TestSubmitReadsTheVerdictOfARefusal(t *testing.T) {
+	const data = `{"verdict":{"replayNotes":["It is exact"],"parts":[{"name":"sums","lines":[9],"outcome":"Refused","changes":["\"a\" is gone"]}]}}`
+	trace := "dev.waterwheel.sql.StatementException: the SQL cannot take all state of the job: sums differs [change " + changeID +
+		"; ways: replay, empty]\n\tat a.B.c(B.java:1)\n\tSuppressed: java.lang.Exception: the verdict: " + data + "\n"
+	w := newWorld(t, "2.3.0").says(run, 400, `{"errors":[`+strconv.Quote(trace)+`]}`)
+	want := &flink.StateVerdict{Outcome: flink.OutcomeRefused, ReplayNotes: []string{"It is exact"}, Parts: []flink.PartVerdict{
+		{Name: "sums", Lines: []int32{9}, Outcome: flink.OutcomeRefused, Changes: []string{`"a" is gone`}},
+	}}
+
+	err := client().Submit(t.Context(), w.URL, flink.Submission{JobID: job1})
+	r, ok := errors.AsType[*flink.Refusal](err)
+	if !ok || !r.Verdict.Equal(want) || r.Cause.Message != "sums differs" || r.Change.ReplayNotes != "It is exact" {
+		t.Errorf("the refusal is %#v", r)
 	}
 }
 

@@ -29,6 +29,7 @@ var verbatim = fields{
 	"RefusedChange": "id", "Fence": "limits reprocessing", "SinkLimit": "limit", "JobProgress": "tasks", "Sign": "request state storage origin",
 	"Explanation": "older_snapshot older_flink", "Remedy": "kind from", "Cause": "id", "ReplayProgress": "id",
 	"Finding": "kind cause vertex", "Output": "writing",
+	"StateVerdict": "outcome", "PartVerdict": "outcome results", "WayVerdict": "state",
 	"Head": "kind snapshot", "VersionVerdict": "kind", "Intent": "kind outcome change_id change_state change_since change_lose_history compared_id",
 }
 

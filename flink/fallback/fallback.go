@@ -43,6 +43,10 @@ func Next(j flink.Job, st flink.Status, history History) flink.Fallback {
 	if refusal, ok := plan.RefusalIn(st); ok && st.RecordedGeneration == j.Generation {
 		if refusal.Change.ID == "" && refusal.Reason == f.Refused.Reason {
 			refusal.Change = f.Refused.Change // see Shown
+			refusal.Verdict = f.Refused.Verdict
+		}
+		if refusal.Verdict.Equal(f.Refused.Verdict) { // fallbacks are compared with ==
+			refusal.Verdict = f.Refused.Verdict
 		}
 		f.Refused = refusal
 	}
@@ -111,6 +115,7 @@ func Shown(j flink.Job, st flink.Status) flink.Status {
 	if st.Situation == string(plan.PreflightRefused) && st.RefusedChange.ID == "" && change.ID != "" {
 		st.RefusedChange = change
 		st.RefusedChange.Generation = j.Generation
+		st.Verdict = j.Fallback.Refused.Verdict
 	}
 	return st
 }

@@ -36,6 +36,9 @@ func (p *facts) comparesState(n *RunRecord) bool {
 func refuseLostState(p *pass, n *RunRecord) *Plan {
 	if n.Graph != nil && p.trial != nil {
 		p.trial.Report = n.Graph.Report
+		if p.comparesState(n) {
+			p.trial.Verdict = n.Graph.Verdict
+		}
 	}
 	if !n.Graph.Refuses(p.order.Spec) || !p.comparesState(n) {
 		return nil
@@ -43,6 +46,7 @@ func refuseLostState(p *pass, n *RunRecord) *Plan {
 	p.refuse(nil, stateRefused, ofLostState(n))
 	if !p.tunes(n) { // else no spec has the change
 		p.offer(n.Graph.Change, n.Generation)
+		p.m.Refused.Verdict = n.Graph.Verdict
 	}
 	p.dropNext()
 	return again

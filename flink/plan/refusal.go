@@ -14,7 +14,11 @@ func RefusalIn(st flink.Status) (r flink.SpecRefusal, refused bool) {
 	}
 	e := st.Explained()
 	why := joinWords(e.Why, ": ", e.Quote.String())
-	return flink.SpecRefusal{Reason: st.Condition(flink.ConditionStalled).Reason, Message: why, Change: st.RefusedChange}, true
+	r = flink.SpecRefusal{Reason: st.Condition(flink.ConditionStalled).Reason, Message: why, Change: st.RefusedChange}
+	if r.Change.ID != "" {
+		r.Verdict = st.Verdict
+	}
+	return r, true
 }
 
 // WithRefusal is the status of a job that is ready, as it reads while a later generation is refused.

@@ -23,6 +23,8 @@ const (
 type ReplayRecord struct {
 	Status  flink.ReplayStatus `json:",omitzero"`
 	Program string             `json:",omitzero"` // digest of the statements that the notes in Status are about
+	// Verdict is of the statements that Status.FromNowOn names; nil: an older runner named them.
+	Verdict *flink.StateVerdict `json:",omitzero"`
 	// Inherited is set for a replay that began before this agent's first run of it, while the job was not seen to be behind.
 	// It may have caught up long ago, so it is not shown.
 	Inherited bool          `json:",omitzero"`
@@ -80,6 +82,10 @@ func (r *ReplayRecord) noteSubmission(c *RunRecord, consent flink.StateChange) (
 	replays = hasNewConsent && c.Intended != "" && (g == nil || g.Replay.Accepted)
 	if g != nil && (replays || g.FromNowOn != "") {
 		r.Status.FromNowOn, r.Status.Offered, r.Status.Obstacle = g.FromNowOn, g.Replay.Offered, g.Replay.Obstacle
+		r.Verdict = nil
+		if g.Accepted != flink.StateKeep { // its verdict is on the risk, and not on the rows
+			r.Verdict = g.Verdict.FromNowOn()
+		}
 	}
 	return replays
 }

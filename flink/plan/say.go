@@ -90,6 +90,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	}
 	status.Decisions, status.Overrides = p.m.Tuning.Decisions, p.m.Tuning.Overrides
 	status.Fence, status.RefusedChange = p.fence(), p.refusedChange(sit, st)
+	status.Verdict = p.verdict(status.RefusedChange)
 	status.Replay, status.Files = p.m.Replay.status(), p.filesToTell()
 	status.Findings, status.Sources, status.ReadAnewAt = p.m.Sources.findingsIn(st), p.m.Sources.Known, p.m.Sources.ReadAnewAt
 	status.Claims = p.claims()

@@ -49,6 +49,19 @@ func (p *facts) refusedChange(sit Situation, st flink.JobState) flink.RefusedCha
 	return change
 }
 
+// verdict is that of the change that a status offers to allow. Otherwise it is that of the statements that are right only from an
+// edit on, unless the order has others.
+func (p *facts) verdict(offered flink.RefusedChange) *flink.StateVerdict {
+	r := p.m.Replay
+	switch {
+	case offered.ID != "":
+		return p.m.Refused.Verdict
+	case r.Status.FromNowOn != "" && r.Program == (flink.Spec{SQL: p.order.Spec.SQL}).ProgramDigest():
+		return r.Verdict
+	}
+	return nil
+}
+
 // refuseStartForState ends a run whose start was refused because of the job's state. Another try would be refused too.
 func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	d, rest := c.Denied, p.look(c).REST
@@ -74,6 +87,7 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	}
 	p.refuse(c, reason, followedBy(about, p.ownStateStays(c)))
 	p.offer(change, c.Generation)
+	p.m.Refused.Verdict = d.Verdict
 	return p.impossible()
 }
 

@@ -231,6 +231,8 @@ type RefusedRecord struct {
 	Ended flink.IntentID `json:",omitzero"`
 	// Change is set if it is refused because of the job's state.
 	Change flink.RefusedChange `json:",omitzero"`
+	// Verdict is what the order would do with the job's state; nil: it is refused for another reason, or by an older launcher.
+	Verdict *flink.StateVerdict `json:",omitzero"`
 	// Explanation has the parts of Message; nil: a released agent recorded it. It is never changed.
 	Explanation *flink.Explanation `json:",omitzero"`
 }

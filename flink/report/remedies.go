@@ -190,6 +190,22 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 	return a
 }
 
+// Points is the warning of an advice as a list, for a client that also shows the verdict; nil: it has to show the warning.
+func (f *Facts) Points(a Advice) []string {
+	s := f.Status
+	isOnRequest := a.Kind == flink.RemedyReplay && s.Situation != preflightRefused
+	if !s.Verdict.HasParts() || a.Kind != flink.RemedyAllowChange && !isOnRequest {
+		return nil
+	}
+	points := s.RefusedChange.Points(a.Change.State, s.Verdict)
+	if a.Change.State == flink.StateEmpty && len(s.Fence.Outputs) > 0 {
+		for _, sentence := range DescribeSetback(EmptyOperators, s.Fence.Outputs) {
+			points = append(points, strings.TrimSuffix(sentence, "."))
+		}
+	}
+	return points
+}
+
 func (f Form) infinitive() string { return strings.ToLower(f.Title[:1]) + f.Title[1:] }
 
 // sentence has no command but our own: a warning can name the job's operators.

@@ -20,7 +20,7 @@ const (
 func replayProgresses(f *Facts, _ *flink.Explanation) (finding, bool) {
 	p := f.Status.Replay.Progress
 	isNews := p.UnderWay() || p.ID != "" && f.Now.Sub(p.CaughtUpAt) < caughtUpIsNewsFor
-	found := finding{says: p.String()}
+	found := finding{says: p.String(), quoteKind: QuoteIsNote}
 	if lacks := f.Status.Replay.Lacks; lacks != "" {
 		found.says = sentences(found.says, "The replay was not exact, so a table can differ from what the SQL gives for all rows")
 		found.detail, found.quote.Text = sentences(p.String(), withoutCommands("Table "+lacks)), lacks
@@ -48,8 +48,12 @@ func tablesAreRightFromNowOn(f *Facts, _ *flink.Explanation) (finding, bool) {
 	if r.FromNowOn == "" || f.Job.Deleting {
 		return finding{}, false
 	}
-	found := finding{says: "The last edit of the SQL counts only from now on: rows that were written before it stay as they are"}
-	tables := "Right only from now on: " + r.FromNowOn
+	found := finding{says: "The last edit of the SQL counts only from now on: rows that were written before it stay as they are", isAside: true}
+	tables := "These tables still have rows that the earlier SQL wrote: " + r.FromNowOn
+	found.quoteKind = QuoteIsNote
+	if f.Status.RefusedChange.ID == "" && f.Status.Verdict.HasParts() {
+		found.quoteKind = QuoteIsVerdict
+	}
 	found.detail = sentences(found.says, withoutCommands(sentences(tables, r.Obstacle)))
 	if r.Offered {
 		found.remedies = f.replayOnRequest()

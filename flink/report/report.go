@@ -25,14 +25,24 @@ type Report struct {
 	Since    time.Time
 	MayPass  bool // with Reason: an outage that has just begun may end without a person
 
-	Headline string // what it means for the stream, then why. It has no command and no text of the job
-	Quote    flink.Quote
-	Advice   []Advice // what the caller can do, the usual choice first
-	Referral string   // who can do what the caller may not
+	Headline  string // what it means for the stream, then why. It has no command and no text of the job
+	Quote     flink.Quote
+	QuoteKind QuoteKind
+	Advice    []Advice // what the caller can do, the usual choice first
+	Referral  string   // who can do what the caller may not
 
 	// Slots names the replication slots that need a person, whatever Reason is. SlotsKey changes when there is news of them.
 	Slots, SlotsKey string
 }
+
+// QuoteKind says what the quote of a report is; empty: it tells of a failure.
+type QuoteKind string
+
+// The kinds of quotes.
+const (
+	QuoteIsNote    QuoteKind = "Note"    // it tells of no failure
+	QuoteIsVerdict QuoteKind = "Verdict" // Status.Verdict says the same as data
+)
 
 // The severities.
 const (
@@ -139,10 +149,16 @@ func (r *Report) tell(f *Facts, found []finding) {
 	slices.SortStableFunc(found, func(a, b finding) int { return cmp.Compare(a.place, b.place) })
 	var headline, detail []string
 	for _, one := range found {
+		if one.isAside && (r.Reason != "" || f.Status.State == flink.Failing) {
+			one.says = setApart(one.says)
+			one.detail = setApart(one.detail)
+		}
 		headline, detail = append(headline, one.says), append(detail, cmp.Or(one.detail, one.says))
-		if r.Quote == (flink.Quote{}) {
+		if r.Quote == (flink.Quote{}) && one.quote != (flink.Quote{}) {
 			r.Quote = one.quote
+			r.QuoteKind = one.quoteKind
 		} else if one.addsToQuote {
+			r.QuoteKind = ""
 			r.Quote.Text = strings.TrimPrefix(r.Quote.Text+"\n"+one.quote.Text, "\n")
 		}
 	}
@@ -150,11 +166,24 @@ func (r *Report) tell(f *Facts, found []finding) {
 	r.Status.Message = sentences(append(detail, r.adviceInWords())...)
 }
 
+// setApart is a sentence of our own as it follows the words about a job's trouble.
+func setApart(sentence string) string {
+	if sentence == "" {
+		return ""
+	}
+	return "Apart from that, " + strings.ToLower(sentence[:1]) + sentence[1:]
+}
+
 // Message is the report in one line, for clients that show one text. The quote comes last, and nothing in it looks like a command.
 func (r *Report) Message() string {
 	quote := r.Quote.String()
-	if quote != "" {
+	tellsOfFailure := r.QuoteKind == "" || r.Status.RefusedChange.ID != ""
+	switch {
+	case quote == "":
+	case tellsOfFailure:
 		quote = "Cause: " + withoutCommands(quote)
+	default:
+		quote = "Details: " + withoutCommands(quote)
 	}
 	return sentences(r.Headline, r.adviceInWords(), quote)
 }

@@ -20,6 +20,9 @@ func agentReported(f *Facts, e *flink.Explanation) (finding, bool) {
 		return finding{says: ready.Message}, true
 	}
 	found := finding{says: headline(f.reported, e), detail: e.Detail, quote: e.Quote}
+	if f.Status.RefusedChange.ID != "" && f.Status.Verdict.HasParts() {
+		found.quoteKind = QuoteIsVerdict
+	}
 	found.reason, found.since = reasonOfReport(f, e)
 	found.remedies = f.allowed(e.Remedies)
 	if slices.Contains([]string{Failed, Failing, NotApplied}, found.reason) {

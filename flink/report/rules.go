@@ -68,16 +68,18 @@ var rules = []func(*Facts, *flink.Explanation) (finding, bool){
 
 // finding is what one rule adds to a report.
 type finding struct {
-	reason   string // empty: it needs no person
-	since    time.Time
-	says     string // in the headline
-	detail   string // in its place in the detailed message; empty: the same
-	place    place
-	quote    flink.Quote
-	remedies []flink.Remedy
-	leads    bool // its remedies come before those of earlier rules
-	final    bool // later rules would only mislead
+	reason    string // empty: it needs no person
+	since     time.Time
+	says      string // in the headline
+	detail    string // in its place in the detailed message; empty: the same
+	place     place
+	quote     flink.Quote
+	quoteKind QuoteKind
+	remedies  []flink.Remedy
+	leads     bool // its remedies come before those of earlier rules
+	final     bool // later rules would only mislead
 
+	isAside     bool // it is no cause of the job's trouble, and must not read like one
 	addsToQuote bool // its quote has a statement or a figure that the quote of an earlier rule must not hide
 }
 
@@ -392,7 +394,8 @@ func passwordIsPlain(f *Facts, _ *flink.Explanation) (finding, bool) {
 		return finding{}, false
 	}
 	return finding{
-		says:     fmt.Sprintf("The variable %s is used as a password, and the hub and each viewer of the job can read its value", f.Job.PlainPassword),
+		says:     fmt.Sprintf("The hub and each viewer of the job can read the variable %s, which is used as a password", f.Job.PlainPassword),
 		remedies: []flink.Remedy{{Kind: flink.RemedySetSecret, Target: flink.SecretNameFor(f.Job.PlainPassword)}},
+		isAside:  true,
 	}, true
 }

@@ -77,6 +77,8 @@ func (s *service) showAs(view *store.View, job store.Job, caller report.Rights, 
 	if light {
 		st := &known.Status
 		st.Transitions, st.Restored, st.Check.Report = nil, flink.RestoredStatus{}, ""
+		st.Verdict = nil
+		st.Check.Verdict = nil
 		job.Moves, job.Homes = nil, nil
 	}
 	r := report.Of(known.Facts)

@@ -307,6 +307,9 @@ func trim(st *flink.Status) {
 	for i := range st.Inputs {
 		shorten(&st.Inputs[i].Source, &st.Inputs[i].Places)
 	}
+	for _, v := range []**flink.StateVerdict{&st.Verdict, &st.Check.Verdict} {
+		*v = (*v).WithTexts(func(text string) string { return bounded(text, statusText) })
+	}
 	for i := range st.Conditions {
 		c := &st.Conditions[i]
 		shorten(&c.Type, &c.Status, &c.Reason, &c.Message)

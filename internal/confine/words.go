@@ -76,6 +76,8 @@ func (f *Filter) Status(uid string, st flink.Status) flink.Status {
 	st.Snapshot.Kind = oneOf(st.Snapshot.Kind, flink.KindCheckpoint, flink.KindSavepoint)
 	withholdOtherIDs(&st.RefusedChange.ID, &st.Check.RefusedChange.ID, &st.Replay.Progress.ID)
 	st.History = historyOf(st.History)
+	st.Verdict = outcomeOf(st.Verdict)
+	st.Check.Verdict = outcomeOf(st.Check.Verdict)
 	st.Fence.Reprocessing, st.Check.OtherFormat = st.Fence.Reprocessing.Known(), st.Check.OtherFormat.Known()
 	st.Fence, st.Inventory.Sign = fence(st.Fence), sign(st.Inventory.Sign)
 	st.Inventory.Scrub.Damage, st.Inventory.Stored = damage(st.Inventory.Scrub.Damage), slices.Clone(st.Inventory.Stored)
@@ -141,6 +143,14 @@ func kindOf(q flink.Quote) flink.Quote {
 		kind.Exception = q.Exception
 	}
 	return kind
+}
+
+// outcomeOf is a verdict without its parts, whose number and lines a job can choose as well as their texts.
+func outcomeOf(v *flink.StateVerdict) *flink.StateVerdict {
+	if v == nil {
+		return nil
+	}
+	return &flink.StateVerdict{Outcome: v.WithTexts(strings.Clone).Outcome}
 }
 
 func oneOf(word string, list ...string) string {

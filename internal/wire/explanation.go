@@ -58,12 +58,12 @@ func ReportToProto(r *report.Report, f *report.Facts) *flinkv1.Summary {
 	p := flinkv1.Summary_builder{
 		Ready: r.Ready, Current: r.Current, UpToDate: r.UpToDate, Stuck: r.Stuck, Suspended: f.Job.Suspended,
 		NeedsPerson: r.Reason != "", Reason: r.Reason, Severity: r.Severity, Since: stamp(r.Since),
-		Message: r.Message(), Headline: r.Headline, Cause: QuoteToProto(r.Quote), Referral: r.Referral,
+		Message: r.Message(), Headline: r.Headline, Cause: QuoteToProto(r.Quote), CauseKind: string(r.QuoteKind), Referral: r.Referral,
 	}
 	for _, a := range r.Advice {
 		remedy := flinkv1.Remedy_builder{
 			Kind: string(a.Kind), Title: a.Title, Command: a.Command + " --tenant " + flink.ShellWord(f.Job.Tenant), Action: a.Action, Input: a.Input,
-			Confirm: a.Confirm, Warning: a.Warning, Note: a.Note,
+			Confirm: a.Confirm, Warning: a.Warning, Points: f.Points(a), Note: a.Note,
 			Empty: a.Kind == flink.RemedyRestartEmpty, NoSavepoint: a.Kind == flink.RemedyRestartUnsaved, Replace: a.Kind == flink.RemedyReplaceAgent,
 		}
 		if a.Kind == flink.RemedyRestartFromSnapshot || a.Kind == flink.RemedyRestartFromDeleted {

@@ -45,5 +45,6 @@ func CheckToProto(c flink.Check) *flinkv1.SpecCheck {
 	return flinkv1.SpecCheck_builder{
 		Id: c.ID, Done: c.Done, Passed: c.Passed, Message: c.Message, Report: c.Report, RefusedChange: RefusedChangeToProto(c.RefusedChange),
 		StateProven: c.StateProven, NoRoom: c.NoRoom, Fetched: c.Fetched, OtherFormat: string(c.OtherFormat), Shown: c.Shown,
+		Verdict: stateVerdictToProto(c.Verdict),
 	}.Build()
 }

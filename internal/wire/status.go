@@ -76,6 +76,7 @@ func StatusToProto(s flink.Status) *flinkv1.JobStatus {
 	p.Overrides, p.Fence = overridesToProto(s.Overrides), fenceToProto(s.Fence)
 	p.RefusedChange, p.Explanation = RefusedChangeToProto(s.RefusedChange), explanationToProto(s.Explanation)
 	p.History = HistoryToProto(s.History)
+	p.Verdict = stateVerdictToProto(s.Verdict)
 	p.SettledGenerations, p.SettledRestart, p.Outdated = slices.Clone(s.Settled), s.SettledRestart, OutdatedToProto(s.Outdated)
 	p.Replay, p.Findings, p.TaskLimit = replayToProto(s.Replay), FindingsToProto(s.Findings), taskLimitToProto(s.TaskLimit)
 	p.Claims = ClaimsToProto(s.Claims)
@@ -118,6 +119,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 			Report: p.GetCheck().GetReport(), RefusedChange: RefusedChangeFromProto(p.GetCheck().GetRefusedChange()),
 			StateProven: p.GetCheck().GetStateProven(), NoRoom: p.GetCheck().GetNoRoom(), Fetched: p.GetCheck().GetFetched(),
 			OtherFormat: flink.SwitchObstacle(p.GetCheck().GetOtherFormat()), Shown: p.GetCheck().GetShown(),
+			Verdict: StateVerdictFromProto(p.GetCheck().GetVerdict()),
 		},
 		Explanation: explanationFromProto(p.GetExplanation()),
 		Files: flink.StateFiles{
@@ -158,6 +160,7 @@ func StatusFromProto(uid string, p *flinkv1.JobStatus) flink.Status {
 	}
 	s.Overrides, s.Fence = overridesFromProto(p.GetOverrides()), fenceFromProto(p.GetFence())
 	s.RefusedChange, s.Replay = RefusedChangeFromProto(p.GetRefusedChange()), ReplayFromProto(p.GetReplay())
+	s.Verdict = StateVerdictFromProto(p.GetVerdict())
 	s.Claims = ClaimsFromProto(p.GetClaims())
 	s.Inputs = inputsFromProto(p.GetInputs())
 	s.Findings, s.Sources, s.ReadAnewAt = findingsFromProto(p.GetFindings()), sourcesFromProto(p.GetSources()), moment(p.GetReadAnewAt())

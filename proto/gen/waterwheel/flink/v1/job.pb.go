@@ -3371,6 +3371,7 @@ type JobStatus struct {
 	xxx_hidden_Fence                *Fence                 `protobuf:"bytes,33,opt,name=fence"`
 	xxx_hidden_Failover             *FailoverStatus        `protobuf:"bytes,34,opt,name=failover"`
 	xxx_hidden_RefusedChange        *RefusedChange         `protobuf:"bytes,35,opt,name=refused_change,json=refusedChange"`
+	xxx_hidden_Verdict              *StateVerdict          `protobuf:"bytes,70,opt,name=verdict"`
 	xxx_hidden_Explanation          *Explanation           `protobuf:"bytes,36,opt,name=explanation"`
 	xxx_hidden_Outdated             *Outdated              `protobuf:"bytes,37,opt,name=outdated"`
 	xxx_hidden_SettledRestart       int32                  `protobuf:"varint,38,opt,name=settled_restart,json=settledRestart"`
@@ -3679,6 +3680,13 @@ func (x *JobStatus) GetRefusedChange() *RefusedChange {
 	return nil
 }
 
+func (x *JobStatus) GetVerdict() *StateVerdict {
+	if x != nil {
+		return x.xxx_hidden_Verdict
+	}
+	return nil
+}
+
 func (x *JobStatus) GetExplanation() *Explanation {
 	if x != nil {
 		return x.xxx_hidden_Explanation
@@ -3938,6 +3946,10 @@ func (x *JobStatus) SetRefusedChange(v *RefusedChange) {
 	x.xxx_hidden_RefusedChange = v
 }
 
+func (x *JobStatus) SetVerdict(v *StateVerdict) {
+	x.xxx_hidden_Verdict = v
+}
+
 func (x *JobStatus) SetExplanation(v *Explanation) {
 	x.xxx_hidden_Explanation = v
 }
@@ -4124,6 +4136,13 @@ func (x *JobStatus) HasRefusedChange() bool {
 	return x.xxx_hidden_RefusedChange != nil
 }
 
+func (x *JobStatus) HasVerdict() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Verdict != nil
+}
+
 func (x *JobStatus) HasExplanation() bool {
 	if x == nil {
 		return false
@@ -4245,6 +4264,10 @@ func (x *JobStatus) ClearRefusedChange() {
 	x.xxx_hidden_RefusedChange = nil
 }
 
+func (x *JobStatus) ClearVerdict() {
+	x.xxx_hidden_Verdict = nil
+}
+
 func (x *JobStatus) ClearExplanation() {
 	x.xxx_hidden_Explanation = nil
 }
@@ -4349,6 +4372,9 @@ type JobStatus_builder struct {
 	Failover *FailoverStatus
 	// The change that is refused because of the job's state. Absent: none is, or its agent is older.
 	RefusedChange *RefusedChange
+	// What a refused version would do with the job's state, or else which statements are right only from an edit on.
+	// Not in the light view of lists. Absent: neither applies, or the job's agent or launcher is older.
+	Verdict *StateVerdict
 	// Only between agent and hub: what message says, as data. Absent: the hub reads it from message.
 	Explanation *Explanation
 	// What a restart would change. Absent: not known.
@@ -4421,6 +4447,7 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Fence = b.Fence
 	x.xxx_hidden_Failover = b.Failover
 	x.xxx_hidden_RefusedChange = b.RefusedChange
+	x.xxx_hidden_Verdict = b.Verdict
 	x.xxx_hidden_Explanation = b.Explanation
 	x.xxx_hidden_Outdated = b.Outdated
 	x.xxx_hidden_SettledRestart = b.SettledRestart
@@ -6806,6 +6833,7 @@ type Summary struct {
 	xxx_hidden_LagUnit     string                 `protobuf:"bytes,13,opt,name=lag_unit,json=lagUnit"`
 	xxx_hidden_Headline    string                 `protobuf:"bytes,14,opt,name=headline"`
 	xxx_hidden_Cause       *Cause                 `protobuf:"bytes,15,opt,name=cause"`
+	xxx_hidden_CauseKind   string                 `protobuf:"bytes,20,opt,name=cause_kind,json=causeKind"`
 	xxx_hidden_Referral    string                 `protobuf:"bytes,16,opt,name=referral"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
@@ -6943,6 +6971,13 @@ func (x *Summary) GetCause() *Cause {
 	return nil
 }
 
+func (x *Summary) GetCauseKind() string {
+	if x != nil {
+		return x.xxx_hidden_CauseKind
+	}
+	return ""
+}
+
 func (x *Summary) GetReferral() string {
 	if x != nil {
 		return x.xxx_hidden_Referral
@@ -7010,6 +7045,10 @@ func (x *Summary) SetCause(v *Cause) {
 	x.xxx_hidden_Cause = v
 }
 
+func (x *Summary) SetCauseKind(v string) {
+	x.xxx_hidden_CauseKind = v
+}
+
 func (x *Summary) SetReferral(v string) {
 	x.xxx_hidden_Referral = v
 }
@@ -7071,6 +7110,8 @@ type Summary_builder struct {
 	Headline string
 	// What the program, Flink or Kubernetes said. Show it as text, apart from the headline. Absent: nothing is quoted.
 	Cause *Cause
+	// Note: cause tells of no failure. Verdict: status.verdict says the same, so show only one of them. Empty: it tells of a failure.
+	CauseKind string
 	// Who can do what the caller may not, such as "An operator of the hub can fail the cluster over". Empty: remedies has all.
 	Referral string
 }
@@ -7094,6 +7135,7 @@ func (b0 Summary_builder) Build() *Summary {
 	x.xxx_hidden_LagUnit = b.LagUnit
 	x.xxx_hidden_Headline = b.Headline
 	x.xxx_hidden_Cause = b.Cause
+	x.xxx_hidden_CauseKind = b.CauseKind
 	x.xxx_hidden_Referral = b.Referral
 	return m0
 }
@@ -7114,6 +7156,7 @@ type Remedy struct {
 	xxx_hidden_Replace     bool                   `protobuf:"varint,11,opt,name=replace"`
 	xxx_hidden_StateChange *StateChange           `protobuf:"bytes,12,opt,name=state_change,json=stateChange"`
 	xxx_hidden_Warning     string                 `protobuf:"bytes,13,opt,name=warning"`
+	xxx_hidden_Points      []string               `protobuf:"bytes,20,rep,name=points"`
 	xxx_hidden_Kind        string                 `protobuf:"bytes,14,opt,name=kind"`
 	xxx_hidden_Note        string                 `protobuf:"bytes,15,opt,name=note"`
 	unknownFields          protoimpl.UnknownFields
@@ -7236,6 +7279,13 @@ func (x *Remedy) GetWarning() string {
 	return ""
 }
 
+func (x *Remedy) GetPoints() []string {
+	if x != nil {
+		return x.xxx_hidden_Points
+	}
+	return nil
+}
+
 func (x *Remedy) GetKind() string {
 	if x != nil {
 		return x.xxx_hidden_Kind
@@ -7302,6 +7352,10 @@ func (x *Remedy) SetWarning(v string) {
 	x.xxx_hidden_Warning = v
 }
 
+func (x *Remedy) SetPoints(v []string) {
+	x.xxx_hidden_Points = v
+}
+
 func (x *Remedy) SetKind(v string) {
 	x.xxx_hidden_Kind = v
 }
@@ -7356,6 +7410,8 @@ type Remedy_builder struct {
 	StateChange *StateChange
 	// With confirm: what the person agrees to. Empty: the title says it.
 	Warning string
+	// What warning says, as a list for a client that also shows status.verdict. None: show warning.
+	Points []string
 	// Names the remedy, such as restart-empty. A name never changes.
 	Kind string
 	// Another way to do the same. Empty: there is none.
@@ -7379,6 +7435,7 @@ func (b0 Remedy_builder) Build() *Remedy {
 	x.xxx_hidden_Replace = b.Replace
 	x.xxx_hidden_StateChange = b.StateChange
 	x.xxx_hidden_Warning = b.Warning
+	x.xxx_hidden_Points = b.Points
 	x.xxx_hidden_Kind = b.Kind
 	x.xxx_hidden_Note = b.Note
 	return m0
@@ -8635,6 +8692,7 @@ type SpecCheck struct {
 	xxx_hidden_Message       string                 `protobuf:"bytes,4,opt,name=message"`
 	xxx_hidden_Report        string                 `protobuf:"bytes,5,opt,name=report"`
 	xxx_hidden_RefusedChange *RefusedChange         `protobuf:"bytes,6,opt,name=refused_change,json=refusedChange"`
+	xxx_hidden_Verdict       *StateVerdict          `protobuf:"bytes,20,opt,name=verdict"`
 	xxx_hidden_StateProven   bool                   `protobuf:"varint,7,opt,name=state_proven,json=stateProven"`
 	xxx_hidden_NoRoom        bool                   `protobuf:"varint,8,opt,name=no_room,json=noRoom"`
 	xxx_hidden_Fetched       bool                   `protobuf:"varint,9,opt,name=fetched"`
@@ -8711,6 +8769,13 @@ func (x *SpecCheck) GetRefusedChange() *RefusedChange {
 	return nil
 }
 
+func (x *SpecCheck) GetVerdict() *StateVerdict {
+	if x != nil {
+		return x.xxx_hidden_Verdict
+	}
+	return nil
+}
+
 func (x *SpecCheck) GetStateProven() bool {
 	if x != nil {
 		return x.xxx_hidden_StateProven
@@ -8770,6 +8835,10 @@ func (x *SpecCheck) SetRefusedChange(v *RefusedChange) {
 	x.xxx_hidden_RefusedChange = v
 }
 
+func (x *SpecCheck) SetVerdict(v *StateVerdict) {
+	x.xxx_hidden_Verdict = v
+}
+
 func (x *SpecCheck) SetStateProven(v bool) {
 	x.xxx_hidden_StateProven = v
 }
@@ -8797,8 +8866,19 @@ func (x *SpecCheck) HasRefusedChange() bool {
 	return x.xxx_hidden_RefusedChange != nil
 }
 
+func (x *SpecCheck) HasVerdict() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Verdict != nil
+}
+
 func (x *SpecCheck) ClearRefusedChange() {
 	x.xxx_hidden_RefusedChange = nil
+}
+
+func (x *SpecCheck) ClearVerdict() {
+	x.xxx_hidden_Verdict = nil
 }
 
 type SpecCheck_builder struct {
@@ -8816,6 +8896,8 @@ type SpecCheck_builder struct {
 	Report string
 	// Set if the check failed because of the job's state.
 	RefusedChange *RefusedChange
+	// What report says, as data. Absent: no state was compared, or the job's agent or launcher is older.
+	Verdict *StateVerdict
 	// It passed, and the spec is proven to take all state of the job.
 	StateProven bool
 	// It did not pass since the cluster had no room for it. That says nothing about the spec.
@@ -8838,6 +8920,7 @@ func (b0 SpecCheck_builder) Build() *SpecCheck {
 	x.xxx_hidden_Message = b.Message
 	x.xxx_hidden_Report = b.Report
 	x.xxx_hidden_RefusedChange = b.RefusedChange
+	x.xxx_hidden_Verdict = b.Verdict
 	x.xxx_hidden_StateProven = b.StateProven
 	x.xxx_hidden_NoRoom = b.NoRoom
 	x.xxx_hidden_Fetched = b.Fetched
@@ -11324,7 +11407,7 @@ var File_waterwheel_flink_v1_job_proto protoreflect.FileDescriptor
 
 const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\n" +
-	"\x1dwaterwheel/flink/v1/job.proto\x12\x13waterwheel.flink.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1cgoogle/protobuf/struct.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!waterwheel/flink/v1/history.proto\"\xdf\x01\n" +
+	"\x1dwaterwheel/flink/v1/job.proto\x12\x13waterwheel.flink.v1\x1a\x1egoogle/protobuf/duration.proto\x1a\x1cgoogle/protobuf/struct.proto\x1a\x1fgoogle/protobuf/timestamp.proto\x1a!waterwheel/flink/v1/history.proto\x1a!waterwheel/flink/v1/verdict.proto\"\xdf\x01\n" +
 	"\x03Job\x12\x1f\n" +
 	"\vapi_version\x18\x01 \x01(\tR\n" +
 	"apiVersion\x12\x12\n" +
@@ -11517,7 +11600,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xbf\x14\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xfc\x14\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -11559,7 +11642,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\asummary\x18  \x01(\v2\x1c.waterwheel.flink.v1.SummaryR\asummary\x120\n" +
 	"\x05fence\x18! \x01(\v2\x1a.waterwheel.flink.v1.FenceR\x05fence\x12?\n" +
 	"\bfailover\x18\" \x01(\v2#.waterwheel.flink.v1.FailoverStatusR\bfailover\x12I\n" +
-	"\x0erefused_change\x18# \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12B\n" +
+	"\x0erefused_change\x18# \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12;\n" +
+	"\averdict\x18F \x01(\v2!.waterwheel.flink.v1.StateVerdictR\averdict\x12B\n" +
 	"\vexplanation\x18$ \x01(\v2 .waterwheel.flink.v1.ExplanationR\vexplanation\x129\n" +
 	"\boutdated\x18% \x01(\v2\x1d.waterwheel.flink.v1.OutdatedR\boutdated\x12'\n" +
 	"\x0fsettled_restart\x18& \x01(\x05R\x0esettledRestart\x129\n" +
@@ -11704,7 +11788,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x0eFailoverStatus\x12\x1c\n" +
 	"\tautomatic\x18\x01 \x01(\bR\tautomatic\x12\x16\n" +
 	"\x06limits\x18\x02 \x03(\tR\x06limits\x12\x12\n" +
-	"\x04sign\x18\x03 \x01(\tR\x04sign\"\x8d\x04\n" +
+	"\x04sign\x18\x03 \x01(\tR\x04sign\"\xac\x04\n" +
 	"\aSummary\x12\x14\n" +
 	"\x05ready\x18\x01 \x01(\bR\x05ready\x12\x18\n" +
 	"\acurrent\x18\x02 \x01(\bR\acurrent\x12\x1c\n" +
@@ -11723,8 +11807,10 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"lagHistory\x12\x19\n" +
 	"\blag_unit\x18\r \x01(\tR\alagUnit\x12\x1a\n" +
 	"\bheadline\x18\x0e \x01(\tR\bheadline\x120\n" +
-	"\x05cause\x18\x0f \x01(\v2\x1a.waterwheel.flink.v1.CauseR\x05cause\x12\x1a\n" +
-	"\breferral\x18\x10 \x01(\tR\breferral\"\xa8\x03\n" +
+	"\x05cause\x18\x0f \x01(\v2\x1a.waterwheel.flink.v1.CauseR\x05cause\x12\x1d\n" +
+	"\n" +
+	"cause_kind\x18\x14 \x01(\tR\tcauseKind\x12\x1a\n" +
+	"\breferral\x18\x10 \x01(\tR\breferral\"\xc0\x03\n" +
 	"\x06Remedy\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\tR\acommand\x12\x16\n" +
@@ -11741,7 +11827,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	" \x01(\tR\acluster\x12\x18\n" +
 	"\areplace\x18\v \x01(\bR\areplace\x12C\n" +
 	"\fstate_change\x18\f \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x12\x18\n" +
-	"\awarning\x18\r \x01(\tR\awarning\x12\x12\n" +
+	"\awarning\x18\r \x01(\tR\awarning\x12\x16\n" +
+	"\x06points\x18\x14 \x03(\tR\x06points\x12\x12\n" +
 	"\x04kind\x18\x0e \x01(\tR\x04kind\x12\x12\n" +
 	"\x04note\x18\x0f \x01(\tR\x04note\"\xc5\x03\n" +
 	"\bDecision\x12\x0e\n" +
@@ -11810,14 +11897,15 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bfailover\x18\f \x01(\bR\bfailover\"L\n" +
 	"\bMoveStep\x12\x14\n" +
 	"\x05phase\x18\x01 \x01(\tR\x05phase\x12*\n" +
-	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\xd3\x02\n" +
+	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\"\x90\x03\n" +
 	"\tSpecCheck\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04done\x18\x02 \x01(\bR\x04done\x12\x16\n" +
 	"\x06passed\x18\x03 \x01(\bR\x06passed\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12\x16\n" +
 	"\x06report\x18\x05 \x01(\tR\x06report\x12I\n" +
-	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12!\n" +
+	"\x0erefused_change\x18\x06 \x01(\v2\".waterwheel.flink.v1.RefusedChangeR\rrefusedChange\x12;\n" +
+	"\averdict\x18\x14 \x01(\v2!.waterwheel.flink.v1.StateVerdictR\averdict\x12!\n" +
 	"\fstate_proven\x18\a \x01(\bR\vstateProven\x12\x17\n" +
 	"\ano_room\x18\b \x01(\bR\x06noRoom\x12\x18\n" +
 	"\afetched\x18\t \x01(\bR\afetched\x12!\n" +
@@ -12041,8 +12129,9 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*timestamppb.Timestamp)(nil), // 76: google.protobuf.Timestamp
 	(*structpb.Struct)(nil),       // 77: google.protobuf.Struct
 	(*durationpb.Duration)(nil),   // 78: google.protobuf.Duration
-	(*History)(nil),               // 79: waterwheel.flink.v1.History
-	(*JobRequest)(nil),            // 80: waterwheel.flink.v1.JobRequest
+	(*StateVerdict)(nil),          // 79: waterwheel.flink.v1.StateVerdict
+	(*History)(nil),               // 80: waterwheel.flink.v1.History
+	(*JobRequest)(nil),            // 81: waterwheel.flink.v1.JobRequest
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
@@ -12109,77 +12198,79 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	39,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
 	42,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
 	38,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	36,  // 64: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
-	35,  // 65: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
-	33,  // 66: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
-	31,  // 67: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
-	32,  // 68: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
-	30,  // 69: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
-	76,  // 70: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	79,  // 71: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
-	80,  // 72: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
-	27,  // 73: waterwheel.flink.v1.JobStatus.slots:type_name -> waterwheel.flink.v1.Slot
-	28,  // 74: waterwheel.flink.v1.JobStatus.claims:type_name -> waterwheel.flink.v1.Claims
-	26,  // 75: waterwheel.flink.v1.JobStatus.inputs:type_name -> waterwheel.flink.v1.InputPast
-	76,  // 76: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
-	29,  // 77: waterwheel.flink.v1.Claims.all:type_name -> waterwheel.flink.v1.Claim
-	76,  // 78: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	76,  // 79: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	34,  // 80: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	76,  // 81: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	76,  // 82: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	37,  // 83: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	44,  // 84: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	76,  // 85: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	76,  // 86: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	41,  // 87: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	40,  // 88: waterwheel.flink.v1.Fence.outputs:type_name -> waterwheel.flink.v1.Output
-	76,  // 89: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	44,  // 90: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	37,  // 91: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 92: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	76,  // 93: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	46,  // 94: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	76,  // 95: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	76,  // 96: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	76,  // 97: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	76,  // 98: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	78,  // 99: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	76,  // 100: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	76,  // 101: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	78,  // 102: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	51,  // 103: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	76,  // 104: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	76,  // 105: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	38,  // 106: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	76,  // 107: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	60,  // 108: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	59,  // 109: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	57,  // 110: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	55,  // 111: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	76,  // 112: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	56,  // 113: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	76,  // 114: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	76,  // 115: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	78,  // 116: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	78,  // 117: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	78,  // 118: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	58,  // 119: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	78,  // 120: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	78,  // 121: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	78,  // 122: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	76,  // 123: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	56,  // 124: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	76,  // 125: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	76,  // 126: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	76,  // 127: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	76,  // 128: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	76,  // 129: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	130, // [130:130] is the sub-list for method output_type
-	130, // [130:130] is the sub-list for method input_type
-	130, // [130:130] is the sub-list for extension type_name
-	130, // [130:130] is the sub-list for extension extendee
-	0,   // [0:130] is the sub-list for field type_name
+	79,  // 64: waterwheel.flink.v1.JobStatus.verdict:type_name -> waterwheel.flink.v1.StateVerdict
+	36,  // 65: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
+	35,  // 66: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
+	33,  // 67: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
+	31,  // 68: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
+	32,  // 69: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
+	30,  // 70: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
+	76,  // 71: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	80,  // 72: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
+	81,  // 73: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
+	27,  // 74: waterwheel.flink.v1.JobStatus.slots:type_name -> waterwheel.flink.v1.Slot
+	28,  // 75: waterwheel.flink.v1.JobStatus.claims:type_name -> waterwheel.flink.v1.Claims
+	26,  // 76: waterwheel.flink.v1.JobStatus.inputs:type_name -> waterwheel.flink.v1.InputPast
+	76,  // 77: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
+	29,  // 78: waterwheel.flink.v1.Claims.all:type_name -> waterwheel.flink.v1.Claim
+	76,  // 79: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	76,  // 80: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	34,  // 81: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	76,  // 82: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	76,  // 83: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	37,  // 84: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	44,  // 85: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	76,  // 86: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	76,  // 87: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	41,  // 88: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	40,  // 89: waterwheel.flink.v1.Fence.outputs:type_name -> waterwheel.flink.v1.Output
+	76,  // 90: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	44,  // 91: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	37,  // 92: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 93: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	76,  // 94: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	46,  // 95: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	76,  // 96: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	76,  // 97: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	76,  // 98: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	76,  // 99: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	78,  // 100: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	76,  // 101: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	76,  // 102: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	78,  // 103: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	51,  // 104: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	76,  // 105: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	76,  // 106: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	38,  // 107: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	79,  // 108: waterwheel.flink.v1.SpecCheck.verdict:type_name -> waterwheel.flink.v1.StateVerdict
+	76,  // 109: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	60,  // 110: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	59,  // 111: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	57,  // 112: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	55,  // 113: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	76,  // 114: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	56,  // 115: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	76,  // 116: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	76,  // 117: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	78,  // 118: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	78,  // 119: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	78,  // 120: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	58,  // 121: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	78,  // 122: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	78,  // 123: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	78,  // 124: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	76,  // 125: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	56,  // 126: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	76,  // 127: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	76,  // 128: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	76,  // 129: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	76,  // 130: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	76,  // 131: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	132, // [132:132] is the sub-list for method output_type
+	132, // [132:132] is the sub-list for method input_type
+	132, // [132:132] is the sub-list for extension type_name
+	132, // [132:132] is the sub-list for extension extendee
+	0,   // [0:132] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -12188,6 +12279,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 		return
 	}
 	file_waterwheel_flink_v1_history_proto_init()
+	file_waterwheel_flink_v1_verdict_proto_init()
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
