@@ -62,6 +62,34 @@ func NeedsConsent(s flink.Spec, f File) bool {
 
 const unprovenReason = "count, whose filter differs"
 
+// verdictOn is what the launcher says of a program whose change is not proven. accepted is the way that the spec allows.
+func verdictOn(s flink.Spec, accepted string) *flink.StateVerdict {
+	changed := flink.PartVerdict{Name: "count", Outcome: flink.OutcomeRefused, Changes: []string{"its filter differs"}}
+	kept := flink.PartVerdict{Name: "source", Outcome: flink.OutcomeKeepsState}
+	v := &flink.StateVerdict{}
+	if s.SQL != "" {
+		changed.Name = "sums"
+		changed.Lines = []int32{9}
+		changed.Changes = []string{`the list of aggregates gets "MAX(cents)"`}
+		changed.Effects = []string{"the saved state of the aggregation does not fit the new query"}
+		changed.Ways = []flink.WayVerdict{{State: flink.StateReplay, Effect: "a replay is exact"}}
+		kept = flink.PartVerdict{Name: "mirror", Lines: []int32{8}, Outcome: flink.OutcomeKeepsState, Results: flink.ResultsAsIfAlways}
+		v.ReplayNotes = []string{"It is exact", replayNotes}
+	}
+	changed.Ways = append(changed.Ways,
+		flink.WayVerdict{State: flink.StateEmpty, Effect: "with empty, it starts empty"},
+		flink.WayVerdict{State: flink.StateKeep, Effect: "with keep, it continues from its state, and results can be wrong"})
+	if accepted != "" {
+		outcomes := map[string]flink.StateOutcome{
+			flink.StateReplay: flink.OutcomeReplays, flink.StateEmpty: flink.OutcomeLosesState, flink.StateKeep: flink.OutcomeNotKnown,
+		}
+		changed.Outcome = outcomes[accepted]
+		changed.Ways = nil
+	}
+	v.Parts = []flink.PartVerdict{kept, changed}
+	return v.WithTexts(strings.Clone)
+}
+
 // operators is how many operators of a program have state.
 func operators(s flink.Spec) int {
 	switch s.Jar.EntryClass {

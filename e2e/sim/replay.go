@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -38,6 +39,10 @@ func (s sqlState) tellCheck(spec flink.Spec, p flink.Program, g *flink.Graph) {
 	g.Replay = flink.ReplayOffer{Offered: true, Accepted: s.replays(p, g.Change.ID), Notes: replayNotes}
 	if masks(spec) && !s.masked && !g.Replay.Accepted {
 		g.FromNowOn = "mirror"
+		g.Verdict = cmp.Or(g.Verdict, &flink.StateVerdict{Outcome: flink.OutcomeKeepsState, Parts: []flink.PartVerdict{{
+			Name: "mirror", Lines: []int32{8}, Outcome: flink.OutcomeKeepsState, Results: flink.ResultsFromNowOn,
+			Changes: []string{`the result "email" becomes "SHA256(email)"`},
+		}}})
 	}
 }
 

@@ -110,6 +110,7 @@ func (r REST) Plan(_ context.Context, endpoint string, p flink.Program, snapshot
 			if p.StateChange.ID == g.Change.ID {
 				g.Accepted = p.StateChange.State
 			}
+			g.Verdict = verdictOn(c.launch.Spec, g.Accepted)
 		}
 		if ok && c.launch.Spec.SQL != "" {
 			f.sql.tellCheck(c.launch.Spec, p, &g)
@@ -137,7 +138,7 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 		from := storage.files[path]
 		from.Path = path
 		if change := unproven(c.launch.Spec, from); change.ID != "" && change.ID != s.StateChange.ID {
-			return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Message: unprovenReason}, Change: change}
+			return &flink.Refusal{Kind: flink.RefusedProgram, Cause: flink.Cause{Message: unprovenReason}, Change: change, Verdict: verdictOn(c.launch.Spec, "")}
 		}
 		for _, f := range storage.files {
 			if f.Run.UID == c.launch.Run.UID && !f.Intermediate && f.CompletedAt.After(from.CompletedAt) {

@@ -131,7 +131,7 @@ func (s mixedReleases) edit(t *testing.T) {
 		}
 	}
 	for _, j := range []*tally{s.sql, s.shared} {
-		says(t, s.env.Run(t, "describe", "job", j.Name), "Right only from now on: tallies")
+		says(t, s.env.Run(t, "describe", "job", j.Name), "the earlier SQL wrote: tallies")
 	}
 	s.checkJarKeepsState(t, "records", "files")
 }

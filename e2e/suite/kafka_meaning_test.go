@@ -81,13 +81,13 @@ INSERT INTO export SELECT '{eu|emea}' AS shop, id FROM sales WHERE shop <> 'us';
 		`INTO credited: cannot keep its state: the filter on events "events.kind = 'click'" becomes "events.kind = 'buy'"`,
 		`INTO matched: cannot keep its state: the condition of the join "sales.shop = events.shop" becomes`,
 		"INTO changing: cannot keep its state: the option 'table-name' of table shops differs",
-		"INTO appended: keeps its state; from now on: the option 'table-name' of table shops differs",
+		"INTO appended: keeps its state, and is right only from now on: the option 'table-name' of table shops differs",
 		`INTO balances: cannot keep its state: the list of aggregates "SUM(cents | -cents)" becomes`,
 		"INTO takings: cannot keep its state: table bills loses the column tip",
 		"INTO chosen: cannot keep its state: the filter after the aggregation",
-		"INTO minutes: cannot keep its state: the watermark", "INTO windows: keeps its state; from now on: the watermark",
+		"INTO minutes: cannot keep its state: the watermark", "INTO windows: keeps its state, and is right only from now on: the watermark",
 		`INTO routes: cannot keep its state: the result "shop, kind, COUNT(*)" becomes "kind, shop, COUNT(*)"`,
-		"INTO customers: cannot keep its state: the PRIMARY KEY of table customers", "INTO mirror: keeps its state; from now on",
+		"INTO customers: cannot keep its state: the PRIMARY KEY of table customers", "INTO mirror: keeps its state, and is right only from now on",
 		`INTO export: cannot keep its state: the result "`, "a replay is not possible: it would write rows twice. Give it a new table")
 	if job.Refresh(t); job.Status.Snapshot.Path != "" {
 		t.Errorf("the job has the snapshot %s, so the check did not need its plan", job.Status.Snapshot.Path)
@@ -128,7 +128,7 @@ INSERT INTO sums SELECT 'all', SUM(cents {|* 2}) FROM carts;`,
 	waitForTotal("sums", "4")
 
 	job.Spec.SQL = after
-	refusedChange(t, env, job, "deletions in source orders that the job has not read yet", "source carts reaches back to", "has about 3 records to read")
+	refusedChange(t, env, job, "deletions in source orders that the job has not read yet", "Source carts reaches back to", "has about 3 records to read")
 	job.Apply(t)
 	waitRefused(t, job, "--state replay --lose-history totals")
 	env.Run(t, "allow-change", job.Name, "--id", job.Status.RefusedChange.ID, "--state", "replay", "--since", "24h", "--lose-history", "totals", "--wait", timeout)

@@ -117,12 +117,12 @@ func TestKafkaJarWithoutUIDs(t *testing.T) {
 	}
 
 	job.Spec.Args = []string{"sales", "uids", "by-till"}
-	refusedChange(t, env, job.Job, "totals (uid totals), whose key selector has other code or values")
+	refusedChange(t, env, job.Job, "totals (uid totals): cannot keep its state: its key selector has other code or values")
 
 	for topics, want := range map[string]string{
 		"sales,sales-eu": "not known: it reads other input",
 		"sales.*":        "not known: it reads other input",
-		"sales-.*":       "which no longer names sales,",
+		"sales-.*":       "it no longer names sales,",
 	} {
 		job.Spec.Args = []string{topics, "uids"}
 		says(t, job.check(t), want)
@@ -166,6 +166,6 @@ func TestKafkaJarWithoutUIDsOfAReleasedAgent(t *testing.T) {
 	says(t, job.check(t), "totals: keeps its state")
 
 	job.Spec.Args = []string{"sales", "uids"}
-	job.allow(t, "totals (uid totals), which no uid links to its state (keep gives it that of totals)", "keep")
+	job.allow(t, "since no uid links it to one. With keep it gets the state of the old totals", "keep")
 	job.sell(t)
 }

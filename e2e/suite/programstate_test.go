@@ -160,7 +160,7 @@ spec:
 		t.Errorf("the check must prove nothing of a changed program:\n%s", report)
 	}
 
-	const refusal = "GroupAggregate, whose query differs"
+	const refusal = "Change: its query differs"
 	env.RunFails(t, refusal, manifest("cents,pieces", ""), "apply", "-f", "-", "--wait", timeout)
 	checked := refusedChangeID(t, env, job)
 

@@ -52,14 +52,17 @@ func TestSQLOfTheClientRunsAndIgnoresItsLayout(t *testing.T) {
 	})
 }
 
-// longVerdict is the verdict on a statement whose parts each have a line of their own.
-var longVerdict = regexp.MustCompile(`(?m)^  spec\.sql, .*(?:\n      .*)+`)
+// The rows below a verdict. checkEdit joins them to its line, the first one by a colon.
+var (
+	firstVerdictRow = regexp.MustCompile(`(?m)^(  \S.*)\n {6}(?:Change|State|Ways): +`)
+	laterVerdictRow = regexp.MustCompile(`\n {6}(?:(?:Change|State|Ways): +| {8})`)
+)
 
 // checkEdit runs `diff --check`, which must print all texts. It returns the output with each verdict in one line, whatever its length.
 func checkEdit(t *testing.T, env *framework.Env, job *framework.Job, want ...string) string {
 	t.Helper()
 	out, err := env.Client.Run(framework.Context(t), job.Manifest(), "diff", "--check", "-f", "-", timeout)
-	out = longVerdict.ReplaceAllStringFunc(fmt.Sprint(out, err), strings.NewReplacer("\n      ", "; ").Replace)
+	out = laterVerdictRow.ReplaceAllString(firstVerdictRow.ReplaceAllString(fmt.Sprint(out, err), "$1: "), "; ")
 	for _, text := range want {
 		if !strings.Contains(out, text) {
 			t.Fatalf("the check does not print %q:\n%s", text, out)

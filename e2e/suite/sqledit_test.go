@@ -37,10 +37,11 @@ func TestSQLEditsOfEachKindOfQuery(t *testing.T) {
 	before := job.WaitCheckpoint(t)
 
 	job.Spec.SQL = variant("$3")
-	checkEdit(t, env, job, verdicts("state would be lost", "exit status 2")...)
+	checkEdit(t, env, job, verdicts("cannot keep its state", "exit status 2")...)
+	says(t, env.Run(t, "get", "job", job.Name, "-o", "json"), verdicts("state would be lost")...) // the report for older clients
 	job.Spec.SQL, job.Spec.Parallelism = variant("$2"), 2
 	checkEdit(t, env, job, verdicts("keeps its state", "INSERT INTO added: starts empty", "INSERT INTO merged: keeps its state, as if the new SQL had always run\n",
-		`INSERT INTO by_key: keeps its state; from now on: the filter on orders gets "b > 0"`, "exit status 1")...)
+		`INSERT INTO by_key: keeps its state, and is right only from now on: the filter on orders gets "b > 0"`, "exit status 1")...)
 	job.CheckUndisturbed(t, before, 0)
 
 	job.Upgrade(t)

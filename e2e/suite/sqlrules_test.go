@@ -142,7 +142,7 @@ func TestKafkaPositionStaysOnlyInTheSameData(t *testing.T) {
 	job.WaitCheckpoint(t)
 
 	withBrokers(second.Plain)
-	refusedChange(t, env, job, "INSERT INTO booked: cannot keep its state: source payments, whose position belongs to another Kafka", "INSERT INTO seen: keeps its state")
+	refusedChange(t, env, job, "INSERT INTO booked: cannot keep its state: source payments: its position belongs to another Kafka", "INSERT INTO seen: keeps its state")
 	job.Spec.SQL = script("$(BROKERS)", first.Plain, "live-.*")
 	id := refusedChange(t, env, job, "INSERT INTO seen: cannot keep its state: the option 'topic-pattern' of table clicks differs")
 
@@ -183,9 +183,9 @@ INSERT INTO leaks SELECT tank, lowest FROM levels MATCH_RECOGNIZE (PARTITION BY 
 	before := job.WaitCheckpoint(t)
 
 	job.Spec.SQL = "SET 'table.exec.state.ttl' = '7 d'; " + script
-	refusedChange(t, env, job, "line 5, INSERT INTO sums: cannot keep its state: GroupAggregate", "TTL")
+	refusedChange(t, env, job, "line 5, INSERT INTO sums: cannot keep its state: the aggregation", "TTL")
 	job.Spec.SQL, job.Spec.FlinkVersion, job.Spec.Extra = script, newest, "  allowMajorUpgrade: true\n"
-	id := refusedChange(t, env, job, "INSERT INTO sums: keeps its state", "INSERT INTO pairs: keeps its state", "line 7, INSERT INTO leaks: cannot keep its state: Match")
+	id := refusedChange(t, env, job, "INSERT INTO sums: keeps its state", "INSERT INTO pairs: keeps its state", "line 7, INSERT INTO leaks: cannot keep its state: the MATCH_RECOGNIZE")
 	job.CheckUndisturbed(t, before, 0)
 
 	job.Spec.Extra += fmt.Sprintf("  stateChange: {id: %q, state: empty}", id)

@@ -41,6 +41,9 @@ func reworded(err error, change func(string) string) error {
 		for i := range e.bare {
 			e.bare[i] = change(e.bare[i])
 		}
+		for i := range e.details {
+			e.details[i] = change(e.details[i])
+		}
 	}
 	return err
 }

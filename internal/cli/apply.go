@@ -223,6 +223,7 @@ func (r *refusals) add(err error) {
 	if e.text != "" {
 		r.lines = append(r.lines, "error: "+oneLine(e.text))
 	}
+	r.lines = append(r.lines, e.details...)
 }
 
 // fatal reports whether the next call would only fail alike.

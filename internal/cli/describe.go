@@ -115,6 +115,7 @@ func (p *sheet) job(ctx context.Context, h *hub, j *flinkv1.Job) {
 	if s.HasFailover() {
 		p.field("Failover", "%s. %s%s", failoverMode(j), hasFence(s.GetFence().GetOn()), failoverLimits(s))
 	}
+	p.verdict(j)
 	p.decisions(j)
 	p.requests(j)
 	p.inputs(s.GetInputs())
@@ -204,7 +205,9 @@ func (p *sheet) status(s *flinkv1.JobStatus) {
 	if headline := s.GetSummary().GetHeadline(); headline != "" {
 		p.field("Summary", "%s", headline)
 	}
-	p.field("Message", "%s", summary.Sentence(s))
+	if !isRefusedByVerdict(s) {
+		p.field("Message", "%s", summary.Sentence(s))
+	}
 	p.field("Replay", "%s", wire.ReplayFromProto(s.GetReplay()).Progress)
 	p.field("Inexact replay", "%s", s.GetReplay().GetLacks())
 	p.field("Only from now on", "%s", s.GetReplay().GetFromNowOn())
@@ -241,6 +244,19 @@ func (p *sheet) status(s *flinkv1.JobStatus) {
 		}
 		p.field("Started from", "%s (%s)", orElse(r.GetActual(), "not known yet; requested: "+r.GetIntended()), word)
 	}
+}
+
+// verdict has the remedies if it stands in for the message.
+func (p *sheet) verdict(j *flinkv1.Job) {
+	lines := layOutStatusVerdict(j.GetStatus())
+	if len(lines) == 0 {
+		return
+	}
+	if isRefusedByVerdict(j.GetStatus()) {
+		lines = slices.Concat(lines, []string{""}, remedyLines(j, "", ""))
+	}
+	p.section("What the edit does to the state")
+	fmt.Fprintln(p, strings.Join(lines, "\n"))
 }
 
 func (p *sheet) links(l *flinkv1.Links) {

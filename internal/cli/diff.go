@@ -31,7 +31,7 @@ func (a *app) diffCmd() *cobra.Command {
 
 With --check, the job's cluster also starts the new version beside the running job, runs main() and compares the state, and
 then ends it again. The job keeps running. This needs memory for both. For each statement of SQL, or each operator of another
-program, it shows whether it keeps its state, starts empty or would lose state, or that this is not known. For a job
+program, it shows whether it keeps its state, starts empty or cannot keep it, or that this is not known. For a job
 that is new or does not run, the cluster checks the program alone, and starts no task.
 
 ` + checkHelp + `
@@ -117,7 +117,7 @@ func (h *hub) checkChange(cmd *cobra.Command, job *flinkv1.Job, result string, t
 			return err
 		}
 		if why := unsettled(j); why != nil {
-			return exitf(ExitUsage, "%s", *why)
+			return failWith(j, ExitUsage, *why)
 		}
 	}
 	return nil

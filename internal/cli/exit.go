@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"connectrpc.com/connect/v2"
@@ -31,13 +32,16 @@ const (
 
 // exitError is an error that knows its exit code.
 type exitError struct {
-	code int
-	text string   // one line; empty when lines say it all
-	bare []string // lines without "error: " before them: faults of manifests
-	err  error    // what is behind it, if anything
+	code    int
+	text    string   // one line; empty when lines say it all
+	bare    []string // lines without "error: " before them: faults of manifests
+	details []string // lines that follow the text
+	err     error    // what is behind it, if anything
 }
 
-func (e *exitError) Error() string { return strings.Join(append(e.bare, e.text), "\n") }
+func (e *exitError) Error() string {
+	return strings.Join(slices.Concat(e.bare, []string{e.text}, e.details), "\n")
+}
 func (e *exitError) Unwrap() error { return e.err }
 
 func usagef(format string, args ...any) error {
@@ -69,6 +73,9 @@ func report(w io.Writer, err error) int {
 	}
 	if e.text != "" {
 		fmt.Fprintln(w, "error: "+oneLine(e.text))
+	}
+	for _, line := range e.details {
+		fmt.Fprintln(w, asText(line))
 	}
 	return e.code
 }

@@ -24,7 +24,8 @@ import (
 // protoComments are read from the files, because the embedded comments are old during an update.
 func protoComments(t *testing.T) string {
 	t.Helper()
-	return commentsIn(t, flinkv1.File_waterwheel_flink_v1_job_proto) + commentsIn(t, flinkv1.File_waterwheel_flink_v1_history_proto)
+	return commentsIn(t, flinkv1.File_waterwheel_flink_v1_job_proto) + commentsIn(t, flinkv1.File_waterwheel_flink_v1_history_proto) +
+		commentsIn(t, flinkv1.File_waterwheel_flink_v1_verdict_proto)
 }
 
 // commentsIn are the comments of messages and fields, one a line. The file is as `buf format` writes it.

@@ -101,7 +101,11 @@ func unsettled(j *flinkv1.Job) *string {
 	if s.GetState() == string(flink.Failed) && s.GetNack().GetClass() != feed.ClassPermanent {
 		how = "Failed"
 	}
-	return new(fmt.Sprintf("job/%s %s: %s", j.GetMetadata().GetName(), how, sentence(s)))
+	why := sentence(s)
+	if isRefusedByVerdict(s) {
+		why = s.GetSummary().GetHeadline() // failWith adds the rest
+	}
+	return new(fmt.Sprintf("job/%s %s: %s", j.GetMetadata().GetName(), how, why))
 }
 
 func (a *app) waitCmd() *cobra.Command {
@@ -171,7 +175,7 @@ func (h *hub) await(ctx context.Context, name string, g goal, timeout time.Durat
 		}
 		if g.lost != nil {
 			if why := g.lost(j); why != nil {
-				return false, exitf(ExitError, "%s", *why)
+				return false, failWith(j, ExitError, *why)
 			}
 		}
 		return false, nil

@@ -53,7 +53,7 @@ func (a *app) explain(j *flinkv1.Job) []string {
 	for _, note := range clusterNotes(j) {
 		lines = append(lines, a.scoped(note))
 	}
-	for _, block := range [][]string{causeLines(summary.GetCause()), remedyLines(j, a.tenant, a.context), requestLines(j, a.context)} {
+	for _, block := range [][]string{causeLines(s), layOutStatusVerdict(s), remedyLines(j, a.tenant, a.context), requestLines(j, a.context)} {
 		if len(block) > 0 {
 			lines = append(append(lines, ""), block...)
 		}
@@ -62,11 +62,12 @@ func (a *app) explain(j *flinkv1.Job) []string {
 }
 
 // causeLines mark each line of a quote, so that none passes for the product's own.
-func causeLines(c *flinkv1.Cause) []string {
-	if c == nil {
+func causeLines(s *flinkv1.JobStatus) []string {
+	c := s.GetSummary().GetCause()
+	if c == nil || isToldByVerdict(s) {
 		return nil
 	}
-	head, text := "Cause", c.GetText()
+	head, text := titleCause(s.GetSummary()), c.GetText()
 	if c.GetTask() != "" {
 		head += ", in " + oneLine(c.GetTask())
 	}
@@ -78,6 +79,14 @@ func causeLines(c *flinkv1.Cause) []string {
 		lines = append(lines, "  | "+oneLine(line))
 	}
 	return lines
+}
+
+// titleCause calls a quote a cause only if it tells of a failure.
+func titleCause(summary *flinkv1.Summary) string {
+	if summary.GetCauseKind() != "" {
+		return "Details"
+	}
+	return "Cause"
 }
 
 // remedyLines have the flags --tenant and --context of this command; empty: it has none.
@@ -92,10 +101,13 @@ func remedyLines(j *flinkv1.Job, tenant, context string) (lines []string) {
 			command += " --context " + shell.Word(context)
 		}
 		lines = append(lines, fmt.Sprintf("%s: `%s`", oneLine(r.GetTitle()), oneLine(command)))
-		for _, more := range []string{r.GetNote(), r.GetWarning()} {
-			if more != "" {
-				lines = append(lines, "  "+oneLine(more))
-			}
+		if r.GetNote() != "" {
+			lines = append(lines, "  "+oneLine(r.GetNote()))
+		}
+		if len(r.GetPoints()) > 0 {
+			lines = append(lines, layOutPoints(r.GetPoints())...)
+		} else if r.GetWarning() != "" {
+			lines = append(lines, "  "+oneLine(r.GetWarning()))
 		}
 	}
 	if summary.GetReferral() != "" {
@@ -110,7 +122,7 @@ func inBlocks(j *flinkv1.Job) string {
 	if summary.GetHeadline() == "" {
 		return withFlag(oneLine(sentence(j.GetStatus())), "--tenant", tenant)
 	}
-	lines := slices.Concat([]string{oneLine(summary.GetHeadline())}, causeLines(summary.GetCause()), remedyLines(j, tenant, ""))
+	lines := slices.Concat([]string{oneLine(summary.GetHeadline())}, causeLines(j.GetStatus()), layOutStatusVerdict(j.GetStatus()), remedyLines(j, tenant, ""))
 	return strings.Join(lines, "\n  ")
 }
 
@@ -121,5 +133,5 @@ func headline(s *flinkv1.JobStatus) string {
 	if summary.GetHeadline() == "" || c == nil {
 		return orElse(summary.GetHeadline(), sentence(s))
 	}
-	return fmt.Sprintf("%s. Cause: %.200q", summary.GetHeadline(), strings.Trim(c.GetException()+": "+c.GetText(), ": "))
+	return fmt.Sprintf("%s. %s: %.200q", summary.GetHeadline(), titleCause(summary), strings.Trim(c.GetException()+": "+c.GetText(), ": "))
 }
