@@ -271,8 +271,22 @@ scenario("a refused edit of SQL is replayed from a time, and then again on reque
   await world.apply("sums", spec("SUM(cents)"));
   await world.cli("wait job/sums --for condition=Ready");
   await world.cli("snapshot create sums");
+  const listsVerdict = async (screen) => {
+    const refused = page.locator(".states li", { hasText: "Cannot keep its state" });
+    await refused.waitFor();
+    assert.match(await refused.innerText(), /INSERT INTO sums\s+line 9.*Change\s+the list of aggregates.*State.*Ways\s+a replay is exact/s);
+    assert.equal(await page.locator(".quote").count(), 0);
+    await accessible(page, screen);
+  };
+  await page.goto("/jobs/default/sums/change");
+  await type(page, "SQL", spec("MAX(cents)").sql);
+  await page.locator("ins", { hasText: "MAX" }).waitFor();
+  await click(page, "button", "Check in the cluster");
+  await see(page, /stateChange: {id: "\w{12}", state: replay}/);
+  await listsVerdict("change-verdict");
   await world.apply("sums", spec("MAX(cents)"));
   await page.goto("/jobs/default/sums");
+  await listsVerdict("job-verdict");
   await page.locator(".verdict button.primary", { hasText: "Replay the sources" }).click();
   const asked = page.locator("dialog");
   await asked.getByText("Source carts reaches back to").waitFor();

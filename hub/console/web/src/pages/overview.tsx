@@ -126,7 +126,7 @@ function Needs({ of: o }: { of: GetOverviewResponse }) {
                 </span>
               </div>
               <p class="headline">{headlineOf(job)}</p>
-              <CauseBlock of={job.status?.summary?.cause} />
+              <CauseBlock of={job.status?.summary?.cause} kind={job.status?.summary?.causeKind} />
               <Referral job={job} />
             </div>
             <Remedies job={job} limit={1} />

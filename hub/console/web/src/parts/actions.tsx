@@ -9,6 +9,7 @@ import { Badge, Button, Copyable, Input, Notice, Problem, Select, Sentence, Show
 import { Evacuate, Invite } from "./clusterdialogs";
 import { Ask, act, dialog, Modal } from "./dialog";
 import { Effects, Outcome, Preview } from "./preview";
+import { Points } from "./stateverdict";
 
 interface Verb {
   danger?: boolean;
@@ -156,17 +157,17 @@ const replayWarning =
   "Until the job has caught up, readers see earlier values.";
 
 /** Without the id of a refused change it is a replay on request. */
-export function Replay({ id, change, loses, warning }: { id: JobId; change?: string; loses?: string; warning?: string }) {
-  const [losing, setLosing] = useState(loses ?? "");
+export function Replay({ id, remedy }: { id: JobId; remedy?: Remedy }) {
+  const [losing, setLosing] = useState(remedy?.stateChange?.loseHistory ?? "");
   const [since, setSince] = useState("");
   const run = async () => {
-    const stateChange = { id: change, state: "replay", since: since.trim(), loseHistory: losing.trim() };
+    const stateChange = { id: remedy?.stateChange?.id, state: "replay", since: since.trim(), loseHistory: losing.trim() };
     await api.stateChanges.allowStateChange({ ...id, stateChange });
     return "Replay requested.";
   };
   return (
     <Ask title={`Replay the sources: ${id.name}`} verb={losing ? "Replay and lose history" : "Replay"} danger run={run}>
-      <p>{warning || replayWarning}</p>
+      {remedy?.points.length ? <Points of={remedy.points} /> : <p>{remedy?.warning || replayWarning}</p>}
       <Input label="Read Kafka since (optional)" hint="2026-12-20 or 2026-12-20T10:00:00Z" value={since} set={setSince} optional />
       <p class="muted">Without a time, Kafka sources read from their oldest record. With one, results cover only the records since then.</p>
       <Input label="Tables that may lose history (optional)" hint="sums,largest" value={losing} set={setLosing} optional />
@@ -194,8 +195,7 @@ function clickOf(job: Job, r: Remedy): () => unknown {
     case "rollback":
       return () => (r.input ? go(jobPath(id, "versions")) : dialog.set(<RollBack id={id} generation={r.generation || undefined} />));
     case "allow-change":
-      if (r.stateChange?.state === "replay")
-        return () => dialog.set(<Replay id={id} change={r.stateChange?.id} loses={r.stateChange?.loseHistory} warning={r.warning} />);
+      if (r.stateChange?.state === "replay") return () => dialog.set(<Replay id={id} remedy={r} />);
       return confirmed(() => api.stateChanges.allowStateChange({ ...id, stateChange: r.stateChange }));
     case "set-secret":
       return () => go(`/secrets?tenant=${encodeURIComponent(id.tenant)}`);

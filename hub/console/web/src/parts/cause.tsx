@@ -14,8 +14,8 @@ export function Quote({ from, children }: { from?: string; children: ComponentCh
 /** java.lang.IllegalStateException → IllegalStateException */
 const simpleName = (exception: string) => exception.slice(exception.lastIndexOf(".") + 1);
 
-/** Why a job fails. With `brief` it is one line, for lists. */
-export function CauseBlock({ of, brief }: { of?: Cause; brief?: boolean }) {
+/** Why a job fails. With `brief` it is one line, for lists. With a `kind` from the summary it tells of no failure. */
+export function CauseBlock({ of, brief, kind }: { of?: Cause; brief?: boolean; kind?: string }) {
   if (!of) return null;
   const withheld = of.withheld && <p class="sub">The cluster's owner keeps the text of this error in the cluster.</p>;
   if (!of.exception && !of.text) return brief ? null : withheld || null;
@@ -33,9 +33,10 @@ export function CauseBlock({ of, brief }: { of?: Cause; brief?: boolean }) {
       </samp>
     );
   }
+  const title = kind ? "Details" : "Cause";
   return (
     <div>
-      <Quote from={of.task ? `Cause, in ${of.task}` : "Cause"}>{said}</Quote>
+      <Quote from={of.task ? `${title}, in ${of.task}` : title}>{said}</Quote>
       {withheld}
     </div>
   );

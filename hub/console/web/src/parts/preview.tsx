@@ -1,7 +1,9 @@
 import { unknown } from "../format";
 import type { PreviewJobResponse } from "../gen/waterwheel/admin/v1/admin_pb";
+import type { SpecCheck } from "../gen/waterwheel/flink/v1/job_pb";
 import { Badge, Notice, Sentence } from "./basics";
 import { Quote } from "./cause";
+import { Points, StateList, WaysOn } from "./stateverdict";
 
 /** Of a longer diff only so many lines are drawn. */
 const mostLines = 2000;
@@ -72,6 +74,26 @@ export function Verdict({ of }: { of: PreviewJobResponse }) {
   return null;
 }
 
+/** An older agent has only prose. */
+function CheckAnswer({ of }: { of: SpecCheck }) {
+  const { verdict, refusedChange: refused } = of;
+  if (!verdict?.parts.length) return <Quote from="The cluster's check">{[of.message, of.report].filter(Boolean).join("\n\n")}</Quote>;
+  const hasWays = refused && (refused.replay || refused.replayLoses || refused.empty || refused.keep);
+  const offersReplay = of.passed && verdict.replayNotes.length > 0 && verdict.parts.every((part) => part.outcome !== "Replays");
+  return (
+    <>
+      <StateList of={verdict} />
+      {hasWays ? <WaysOn of={refused} replayNotes={verdict.replayNotes} /> : <Quote from="The cluster's check">{of.message}</Quote>}
+      {offersReplay && (
+        <div>
+          <strong>If you replay</strong>
+          <Points of={verdict.replayNotes} />
+        </div>
+      )}
+    </>
+  );
+}
+
 /** What a change does: the warnings, what the cluster said, and the rest. */
 export function Outcome({ of }: { of: PreviewJobResponse }) {
   const { check } = of;
@@ -85,7 +107,7 @@ export function Outcome({ of }: { of: PreviewJobResponse }) {
       ))}
       {of.forbidden && <Quote from="The owner's policy">{of.forbidden}</Quote>}
       {check && !check.done && <Notice tone="busy">The cluster starts Flink and checks this version…</Notice>}
-      {check?.done && <Quote from="The cluster's check">{[check.message, check.report].filter(Boolean).join("\n\n")}</Quote>}
+      {check?.done && <CheckAnswer of={check} />}
       <Effects of={of.effects.filter((text) => !of.warnings.includes(text))} />
     </div>
   );

@@ -38,7 +38,7 @@ export const isMoving = (move?: Move) => !!move && move.phase !== "Moved" && mov
 
 const movePhases: Record<string, string> = {
   Preparing: "Check the target",
-  Releasing: "Stop with a savepoint",
+  Releasing: "Stop on the source",
   Starting: "Start on the target",
   Tidying: "Clean up the source",
   Moved: "Moved",

@@ -4,11 +4,12 @@ import { Remedies } from "./actions";
 import { Ago, ClusterLink, Notice, Sentence } from "./basics";
 import { CauseBlock } from "./cause";
 import { OpenRequests } from "./requests";
+import { StateList } from "./stateverdict";
 import { FenceBadge, headlineOf, isMoving, MoveSteps, toneOf } from "./status";
 
 /** What the hub concludes about a job, in the order in which a person needs it: meaning, cause, remedies, details. */
 export function JobSummary({ job }: { job: Job }) {
-  const { summary, move, message } = job.status ?? {};
+  const { summary, move, message, verdict } = job.status ?? {};
   return (
     <section class={`card verdict stack ${toneOf(job)}`} aria-label="Status">
       <div class="row lead">
@@ -18,7 +19,8 @@ export function JobSummary({ job }: { job: Job }) {
         <Freshness job={job} />
       </div>
       <ReplayBar job={job} />
-      <CauseBlock of={summary?.cause} />
+      {summary?.causeKind !== "Verdict" && <CauseBlock of={summary?.cause} kind={summary?.causeKind} />}
+      <StateList of={verdict} brief />
       <div class="row">
         <Remedies job={job} />
       </div>

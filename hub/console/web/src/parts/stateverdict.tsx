@@ -1,0 +1,121 @@
+import type { RefusedChange } from "../gen/waterwheel/flink/v1/job_pb";
+import type { PartVerdict, StateVerdict } from "../gen/waterwheel/flink/v1/verdict_pb";
+import { Badge } from "./basics";
+
+const outcomes = {
+  New: ["idle", "Starts empty"],
+  KeepsState: ["good", "Keeps its state"],
+  Replays: ["busy", "Reads its sources again"],
+  NotKnown: ["warn", "Not known"],
+  LosesState: ["warn", "Loses state"],
+  Refused: ["bad", "Cannot keep its state"],
+} as const;
+
+const results: Record<string, string> = {
+  AsIfAlways: "as if the new SQL had always run",
+  FromNowOn: "right only from now on",
+};
+
+function placeOf({ lines, removed }: PartVerdict) {
+  return `${removed ? "former " : ""}${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")}`;
+}
+
+function Rows({ label, of }: { label: string; of: string[] }) {
+  if (of.length === 0) return null;
+  return (
+    <>
+      <dt>{label}</dt>
+      {of.map((text) => (
+        <dd key={text}>{text}</dd>
+      ))}
+    </>
+  );
+}
+
+function Part({ of }: { of: PartVerdict }) {
+  const [tone, words] = outcomes[of.outcome as keyof typeof outcomes] ?? outcomes.NotKnown;
+  const isStatement = of.lines.length > 0;
+  return (
+    <li>
+      <div class="row">
+        <samp>{isStatement ? `INSERT INTO ${of.name}` : of.name || "State of an unknown statement"}</samp>
+        {isStatement && <span class="muted">{placeOf(of)}</span>}
+        <Badge tone={tone}>{words}</Badge>
+        {of.results && <span class="muted">{results[of.results]}</span>}
+      </div>
+      {hasDetails(of) && (
+        <dl>
+          <Rows label="Change" of={of.changes} />
+          <Rows label="State" of={of.effects} />
+          <Rows label="Ways" of={of.ways.map((way) => way.effect)} />
+        </dl>
+      )}
+    </li>
+  );
+}
+
+const hasDetails = (part: PartVerdict) => part.changes.length + part.effects.length + part.ways.length > 0;
+
+/** What becomes of the state of each statement or operator. With `brief`, it only counts those of which there is nothing to say. */
+export function StateList({ of, brief }: { of?: StateVerdict; brief?: boolean }) {
+  if (!of?.parts.length) return null;
+  const parts = of.parts.filter((part) => !brief || part.outcome !== "KeepsState" || hasDetails(part));
+  const others = of.parts.length - parts.length;
+  return (
+    <ul class="states" aria-label="What becomes of the state">
+      {parts.map((part, i) => (
+        <Part key={i} of={part} />
+      ))}
+      {others === 1 && <li class="muted">One other part of the job keeps its state.</li>}
+      {others > 1 && <li class="muted">{others} other parts of the job keep their state.</li>}
+      {of.omitted > 0 && <li class="muted">and {of.omitted} more, for which there is no room here</li>}
+      {of.notes.map((note) => (
+        <li key={note} class="muted">
+          {note}
+        </li>
+      ))}
+    </ul>
+  );
+}
+
+/** Sentences that can have names from a job, so nothing in them is marked up. */
+export function Points({ of }: { of: string[] }) {
+  return (
+    <ul class="effects">
+      {of.map((text) => (
+        <li key={text}>{text}.</li>
+      ))}
+    </ul>
+  );
+}
+
+/** The values of spec.stateChange that allow a refused change, the best one first. */
+export function WaysOn({ of, replayNotes }: { of: RefusedChange; replayNotes: string[] }) {
+  const value = (state: string) => `stateChange: {id: "${of.id}", state: ${state}}`;
+  const totals = "Totals begin at zero and overwrite the table, while sources of appended rows keep their position";
+  const ways = [
+    { isOffered: of.replay, title: "Replay the sources", value: value("replay"), points: replayNotes },
+    {
+      isOffered: !!of.replayLoses,
+      title: "Replay and lose history",
+      value: value(`replay, loseHistory: ${JSON.stringify(of.replayLoses)}`),
+      points: replayNotes,
+    },
+    { isOffered: of.empty, title: "Let operators start empty", value: value("empty"), points: of.sql ? [totals] : [] },
+    { isOffered: of.keep, title: "Keep the state anyway", value: value("keep"), points: ["Results can be wrong, without any error"] },
+  ];
+  return (
+    <div class="stack ways">
+      <p>To go on, change the {of.sql ? "SQL" : "program"}, or add one of these lines to the spec.</p>
+      {ways
+        .filter((way) => way.isOffered)
+        .map((way) => (
+          <div key={way.value}>
+            <strong>{way.title}</strong>
+            <pre tabIndex={0}>{way.value}</pre>
+            <Points of={way.points} />
+          </div>
+        ))}
+    </div>
+  );
+}
