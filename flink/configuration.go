@@ -29,7 +29,7 @@ func (f *faults) configurationEntry(version, k, v string) {
 		return
 	}
 	if f.secret(field, v, secret.InOption(k, v)) {
-		f.list[len(f.list)-1].Remedy += ", as $(NAME) of an environment variable there"
+		f.list[len(f.list)-1].Remedy += ". Then write $(VARIABLE) here"
 		return
 	}
 	if !f.oneLine(field, v) {

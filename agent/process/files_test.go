@@ -36,6 +36,21 @@ func TestAProgramFindsItsFiles(t *testing.T) {
 	}
 }
 
+func TestAnOptionGetsAVariableOfTheJobBeforeOneOfTheAgent(t *testing.T) {
+	t.Setenv("STORE", "of-the-agent")
+	t.Setenv("STORE_PORT", "9000")
+	w := newWorld(t)
+	r, l := w.agent(), launch("u1", 1, 1)
+	l.Spec.Env = []flink.Variable{{Name: "STORE", Value: "of-the-job"}}
+	l.Spec.FlinkConfiguration = map[string]string{"s3.endpoint": "$(STORE):$(STORE_PORT)"}
+	w.ensure(r, l)
+	got, err := os.ReadFile(filepath.Join(w.cfg.Dir, "runs", l.Run.Name(), "conf/config.yaml"))
+	if err != nil || !strings.Contains(string(got), "of-the-job:9000") {
+		t.Errorf("the configuration is\n%s\n%v", got, err)
+	}
+	w.end(r, l)
+}
+
 func TestAProgramInPythonStandsAmongItsModules(t *testing.T) {
 	w := newWorld(t)
 	r, l := w.agent(), launch("u1", 1, 1)

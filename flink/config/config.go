@@ -175,7 +175,7 @@ func settingsOf(spec flink.Spec, place Place, n names, dirs Directories, parts m
 	if place.Kubernetes != nil {
 		place.Kubernetes.defaults(&s, spec)
 	}
-	s3Defaults(&s, dirs)
+	s3Defaults(&s, spec, dirs)
 	unbound(&s, place.Settings, spec.FlinkConfiguration)
 	free(&s, n, place.Settings)
 	free(&s, n, spec.FlinkConfiguration)

@@ -193,6 +193,21 @@ func TestAVariableOfThePodsIsPutIntoASettingByTheKubelet(t *testing.T) {
 	}
 }
 
+func TestSQLOnS3FailsSoonWhereverItsStateIs(t *testing.T) {
+	for script, want := range map[string]bool{
+		"CREATE CATALOG lake WITH ('warehouse' = 's3://lake')": true, "CREATE TABLE t WITH ('path' = 's3a://t')": true,
+		"CREATE TABLE t WITH ('path' = 'gs://t')": false,
+	} {
+		c, err := config.For(launch(func(s *flink.Spec) { s.SQL = script }), place("2.3.0"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Contains(c.YAML, "s3.retry.limit: 2"); got != want || strings.Contains(c.YAML, "s3.authoritative.path") {
+			t.Errorf("%s gets\n%s", script, c.YAML)
+		}
+	}
+}
+
 func TestAVariableOfAHostIsReplacedInTheFile(t *testing.T) {
 	const key = "metrics.reporter.dd.apikey"
 	host := place("2.3.0")
