@@ -79,6 +79,26 @@ class CatalogChangesTest {
     }
 
     @Test
+    void withoutARecordWhatALastingCatalogNoLongerTakesHasRun() throws IOException {
+        String added = "ALTER TABLE lake.`default`.t ADD m INT";
+        String next = "ALTER TABLE t ADD k INT";
+        start(CREATE, added);
+        CatalogChanges tried = run(CatalogChanges.mayHaveRun(), CREATE, added, "USE CATALOG lake", next, next);
+        assertEquals(List.of(1, 2, 5), lines(tried.skipped));
+        assertEquals(List.of(4), lines(tried.pending));
+    }
+
+    @Test
+    void withoutARecordATableOfTheScriptItselfMustStillFit() {
+        String own = CREATE.replace("lake.`default`.", "");
+        for (String wrong : List.of(own, "ALTER TABLE t ADD n INT")) {
+            Exception failure =
+                    assertThrows(RuntimeException.class, () -> run(CatalogChanges.mayHaveRun(), own, wrong));
+            assertTrue(Cause.telling(failure).contains("already exists"), Cause.telling(failure));
+        }
+    }
+
+    @Test
     void aTableOfAnotherJobIsNotTakenForTheOwn() throws IOException {
         start(CREATE);
         Exception failure = assertThrows(RuntimeException.class, () -> run(CatalogChanges.dryRun(Set.of()), CREATE));

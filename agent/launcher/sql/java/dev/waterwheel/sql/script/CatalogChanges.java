@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -45,6 +46,9 @@ public final class CatalogChanges {
 
     private boolean checksCatalogs = true;
 
+    /** No record says what has run, so a statement counts as done if a lasting catalog no longer takes it. */
+    private boolean mayHaveRun;
+
     private final Map<String, Integer> occurrences = new HashMap<>();
 
     /** Saves the keys of the statements that have run. */
@@ -71,6 +75,13 @@ public final class CatalogChanges {
         return changes;
     }
 
+    /** A dry run of a script of which a job may have run any part, without a record of that. */
+    public static CatalogChanges mayHaveRun() {
+        CatalogChanges changes = dryRun(Set.of());
+        changes.mayHaveRun = true;
+        return changes;
+    }
+
     /** A dry run of a script that has run already, without a record of that. */
     public static CatalogChanges ranBefore() {
         return new CatalogChanges(key -> true, null);
@@ -94,7 +105,8 @@ public final class CatalogChanges {
         try {
             operation = tables.getParser().parse(statement.text()).get(0);
         } catch (ValidationException e) { // an ALTER does not fit the table that it has changed
-            if (!anyLasting(tables) || !statement.normalized().startsWith("ALTER") || !done.test(key)) {
+            boolean hasRun = done.test(key) || mayHaveRun && altersLasting(statement, tables);
+            if (!anyLasting(tables) || !statement.normalized().startsWith("ALTER") || !hasRun) {
                 throw e;
             }
             skip(statement, key);
@@ -117,6 +129,16 @@ public final class CatalogChanges {
 
     public static boolean anyLasting(TableEnvironmentImpl tables) {
         return catalogs(tables).values().stream().anyMatch(DryCatalog::isLasting);
+    }
+
+    /** Flink gives no operation for an ALTER that does not fit, so only its text names the catalog. */
+    private static boolean altersLasting(Statement statement, TableEnvironmentImpl tables) {
+        String target = statement.normalized().replaceFirst("^ALTER(TABLE|VIEW)(IFEXISTS)?", "");
+        String catalog = catalogs(tables).keySet().stream()
+                .filter(name -> target.startsWith(name.toUpperCase(Locale.ROOT) + "."))
+                .findFirst()
+                .orElse(tables.getCurrentCatalog());
+        return tables.getCatalog(catalog).filter(DryCatalog::isLasting).isPresent();
     }
 
     private void run(Statement statement, String key, Operation operation, TableEnvironmentImpl tables, Order order) {
@@ -142,9 +164,11 @@ public final class CatalogChanges {
                 record(key);
             }
         } catch (RuntimeException e) {
+            boolean isInLasting = ExceptionUtils.findThrowable(e, DryCatalog.ExistsException.class).isPresent();
+            boolean hasRun = done.test(key) || mayHaveRun && isInLasting;
             if (!anyLasting || !(operation instanceof CreateOperation) || !ExceptionUtils.stringifyException(e).contains("already exist")) {
                 throw e;
-            } else if (!done.test(key)) {
+            } else if (!hasRun) {
                 throw skipped.isEmpty() ? e : new ValidationException(Cause.telling(e) + " A DROP in a lasting catalog runs only once: write ALTER TABLE, or drop the table yourself");
             }
             skip(statement, key);

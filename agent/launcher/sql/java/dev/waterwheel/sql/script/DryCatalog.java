@@ -45,6 +45,15 @@ public final class DryCatalog implements InvocationHandler {
 
     private int writes;
 
+    /** A dry run would create what the lasting catalog has. */
+    static final class ExistsException extends CatalogException {
+        private static final long serialVersionUID = 1;
+
+        ExistsException(String message) {
+            super(message);
+        }
+    }
+
     private DryCatalog(String name, Catalog real, Map<ObjectIdentifier, Boolean> standIns) {
         this.name = name;
         this.real = real;
@@ -146,7 +155,7 @@ public final class DryCatalog implements InvocationHandler {
         boolean exists = exists(kind, args[0]);
         if (verb.equals("create") && exists) {
             if (!(Boolean) args[2]) {
-                throw new CatalogException("The " + kind + " " + args[0] + " already exists in catalog " + name + ".");
+                throw new ExistsException("The " + kind + " " + args[0] + " already exists in catalog " + name + ".");
             }
             return false;
         } else if (verb.equals("drop")) {

@@ -66,12 +66,12 @@ final class TryDetour extends Detour {
     }
 
     private void planOnce(Configuration config, List<Statement> script) {
-        session = new Session(config, script, CatalogChanges.dryRun(Set.of()), this);
+        session = new Session(config, script, CatalogChanges.mayHaveRun(), this);
         Statement first = session.inserts.keySet().iterator().next();
         session.changes.standIns.forEach((table, isRead) -> {
             if (isRead) {
                 throw first.refuse("only the job's start creates or changes the table " + table.getObjectName()
-                        + ", so a try cannot read it. Leave out that statement, or apply the job first");
+                        + ", so a try cannot read it. Leave out that statement; if the table is new, apply the job first");
             }
         });
         for (ContextResolvedTable table : sourcesOf(session)) {
