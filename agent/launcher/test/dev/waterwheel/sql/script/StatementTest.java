@@ -8,7 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.sql.Scripts;
 import dev.waterwheel.sql.StatementException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.flink.core.fs.UnsupportedFileSystemSchemeException;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.node.ObjectNode;
 import org.apache.flink.util.ExceptionUtils;
 import org.junit.jupiter.api.Test;
@@ -51,6 +56,35 @@ class StatementTest {
         String message = assertThrows(StatementException.class, () -> one("SELECT '$(OTHER)'"))
                 .getMessage();
         assertTrue(message.startsWith("spec.sql: line 1, column 9: $(OTHER): there is no such"), message);
+    }
+
+    private static final class UnsupportedSchemeException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        UnsupportedSchemeException(IOException... attempts) {
+            super("no file system for the scheme");
+            Stream.of(attempts).forEach(this::addSuppressed);
+        }
+    }
+
+    private static StatementException opening(IOException failure) {
+        return assertThrows(StatementException.class, () -> one("SELECT '$(SECRET)'")
+                .guard(() -> {
+                    throw new UncheckedIOException(failure);
+                }));
+    }
+
+    @Test
+    void aWarehouseThatNoFileSystemOpensFailsWithTheCauseOfTheOneForItsScheme() {
+        IOException passedOver = new IOException("options are missing");
+        IOException unknown = new UnsupportedFileSystemSchemeException("not this one");
+        StatementException failure = opening(
+                new UnsupportedSchemeException(passedOver, unknown, new AccessDeniedException("key it's-hidden")));
+        assertEquals("spec.sql: line 1, column 1: key $(SECRET)", failure.getMessage());
+        assertTrue(ExceptionUtils.stringifyException(failure).contains("AccessDeniedException: key $(SECRET)"));
+        assertEquals(
+                "spec.sql: line 1, column 1: no file system for the scheme",
+                opening(new UnsupportedSchemeException(passedOver, unknown)).getMessage());
     }
 
     @Test
