@@ -37,6 +37,7 @@ type receiver struct {
 	answers map[string]int // by webhook; 0: 200; negative: none
 	lines   map[string][]string
 	ids     map[string][]string // of all attempts
+	message string              // of the last event
 }
 
 func withReceiver(t *testing.T, test func(*fleet, *receiver)) {
@@ -98,7 +99,7 @@ func (r *receiver) take(name string, h http.Header, body []byte) (status int) {
 	fmt.Fprintf(mac, "%s.%s.%s", id, h.Get("Webhook-Timestamp"), body)
 	var e struct {
 		SpecVersion, ID, Type, Subject, Text string
-		Data                                 struct{ By string }
+		Data                                 struct{ By, Message string }
 	}
 	if h.Get("Webhook-Signature") != "v1,"+base64.StdEncoding.EncodeToString(mac.Sum(nil)) || json.Unmarshal(body, &e) != nil ||
 		e.Text == "" && (e.SpecVersion != "1.0" || e.ID != id) {
@@ -106,6 +107,7 @@ func (r *receiver) take(name string, h http.Header, body []byte) (status int) {
 	}
 	r.ids[name] = append(r.ids[name], id)
 	if r.answers[name] == 0 {
+		r.message = e.Data.Message
 		by := e.Data.By[strings.LastIndex(e.Data.By, "/")+1:]
 		r.lines[name] = append(r.lines[name], strings.TrimSpace(e.Text+strings.TrimPrefix(e.Type, "dev.waterwheel.")+" "+e.Subject+" "+by))
 	}
@@ -121,6 +123,16 @@ func (r *receiver) got(name string, want ...string) {
 		r.f.t.Errorf("%s got %q, want %q", name, r.lines[name], want)
 	}
 	delete(r.lines, name)
+}
+
+// read wants the message of the last event to have a text.
+func (r *receiver) read(want string) {
+	r.f.t.Helper()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !strings.Contains(r.message, want) {
+		r.f.t.Errorf("the message %q lacks %q", r.message, want)
+	}
 }
 
 func (r *receiver) attempts(name string) []string {
@@ -180,6 +192,47 @@ func TestWebhooksHearOfTheirTenantOnly(t *testing.T) {
 		r.got("all", "cluster.back cluster/south", "failover.completed job/j test", "cluster.back cluster/north")
 		r.got("chat", "Cluster north is lost", "Cluster south is lost", "Job default/j has failed over from north to south")
 		r.got("other", "cluster.lost cluster/south", "cluster.back cluster/south")
+	})
+}
+
+func TestAWebhookHearsOnceOfEachSlotThatRestsOrWasLeft(t *testing.T) {
+	withReceiver(t, func(f *fleet, r *receiver) {
+		f.join("north", "default")
+		f.join("south", "default")
+		r.create("slots", "--events job.slot")
+		r.create("other", "--tenant acme")
+		f.reads("default/copy", "north", "orders@db")
+		f.rest()
+
+		f.run("suspend copy --wait")
+		sleep(flink.SlotMayRest - 5*time.Minute)
+		r.got("slots")
+		sleep(10 * time.Minute)
+		r.got("slots", "job.slot job/copy")
+		r.read("SELECT pg_drop_replication_slot('orders');")
+		r.restartHub(time.Minute)
+		sleep(flink.SlotMayRest)
+		f.run("resume copy --wait")
+		f.rest()
+		r.got("slots")
+
+		f.reads("default/copy", "north", "refunds@db")
+		sleep(20 * time.Minute)
+		r.got("slots", "job.slot job/copy")
+		r.read("slot orders is left behind")
+		f.run("move copy --to south")
+		r.restartHub(time.Minute)
+		f.rest()
+		r.got("slots")
+
+		f.run("delete job copy --wait")
+		f.rest()
+		r.got("slots", "job.slot job/copy")
+		r.read("SELECT pg_drop_replication_slot('refunds');")
+		r.restartHub(time.Minute)
+		f.rest()
+		r.got("slots")
+		r.got("other")
 	})
 }
 
