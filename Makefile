@@ -168,7 +168,7 @@ scenarios.host-fence := -tags e2e -run '^Test($(FENCE))'
 scenarios.host-bucket := -tags e2e -run '^Test($(BUCKET))'
 scenarios.host-copies := -tags e2e -run '^Test($(COPIES))'
 scenarios.host-blind-copies := -tags e2e -run '^TestBlindCopy$$' -timeout 4h -parallel 2 -rounds $(or $(COUNT),48)
-scenarios.host-tutorials := -tags e2e -run '^TestTutorials$$'
+scenarios.host-tutorials := -tags e2e -run '^TestTutorials'
 scenarios.host-blind := -tags e2e -run '^TestBlind$$' -timeout 4h $(if $(COUNT),-rounds $(COUNT))
 scenarios.host-replays = -tags e2e -run '^TestReplayOracle$$' -oracle "-Doracle.cases=$(or $(COUNT),1000) -Doracle.seed=$(or $(SEED),$$((16#$$(git rev-parse --short=8 HEAD)))) $(FLAGS)"
 scenarios.host-pairs := -tags e2e -run '^TestPairs$$' -timeout 2h -parallel 2
@@ -196,7 +196,7 @@ flinks.host-pairs = $(lastword $(LONG_VERSIONS))
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status host-pairs %-copies %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state host-pairs,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
+	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status host-tutorials host-pairs %-copies %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state host-pairs,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter host-tutorials,$(PART)),network tutorials) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(or $(flinks.$p),$(LONG_VERSIONS))),long-$p))
 
 .PHONY: soak

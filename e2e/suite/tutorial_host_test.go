@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -26,31 +27,18 @@ var (
 	failingOutput = regexp.MustCompile(`(?m)^(error:|FAIL) `)
 )
 
-// Both tutorials in a row, from their pages. The reader has the programs, but no environment and no context.
+// The tutorials for Kafka in a row, from their pages. The reader has the programs, but no environment and no context.
 func TestTutorials(t *testing.T) {
 	shell := newReadersShell(t)
-	for _, name := range []string{"tutorial.md", "tutorial-jar.md"} {
-		page := installation.ReplaceAllString(tutorialPage(t, name), "\n## ")
-		if m := typedAnswer.FindStringSubmatch(page); m != nil {
-			shell.input = m[1] + "\n"
-		}
-		steps := tutorialStep.FindAllStringSubmatch(page, -1)
-		if len(steps) == 0 {
-			t.Fatalf("%s has no commands", name)
-		}
-		for _, step := range steps {
-			shell.follow(t, step[1], step[2])
-		}
-		if left := host.Find("", filepath.Join(shell.home, "waterwheel", "dev")); len(left) > 0 {
-			t.Fatalf("processes %v remain after %s", left, name)
-		}
-	}
+	shell.followPage(t, "tutorial.md", shell.follow)
+	shell.followPage(t, "tutorial-jar.md", shell.follow)
 }
 
 // readersShell keeps its directory and its exported variables from one step to the next.
 type readersShell struct {
 	home, input string
 	env         []string
+	wrapper     []string // is the command that runs each step's shell
 }
 
 func newReadersShell(t *testing.T) *readersShell {
@@ -72,9 +60,29 @@ func newReadersShell(t *testing.T) *readersShell {
 	return s
 }
 
+// followPage takes each step after the installation. The last one must have ended all of Waterwheel's processes.
+func (s *readersShell) followPage(t *testing.T, name string, follow func(t *testing.T, commands, shown string)) {
+	t.Helper()
+	page := installation.ReplaceAllString(tutorialPage(t, name), "\n## ")
+	if m := typedAnswer.FindStringSubmatch(page); m != nil {
+		s.input = m[1] + "\n"
+	}
+	steps := tutorialStep.FindAllStringSubmatch(page, -1)
+	if len(steps) == 0 {
+		t.Fatalf("%s has no commands", name)
+	}
+	for _, step := range steps {
+		follow(t, step[1], step[2])
+	}
+	if left := host.Find("", filepath.Join(s.home, "waterwheel", "dev")); len(left) > 0 {
+		t.Fatalf("processes %v remain after %s", left, name)
+	}
+}
+
 func (s *readersShell) run(ctx context.Context, commands string) (string, error) {
 	const resume = `. "$0"; trap '{ export -p; printf "cd %q" "$PWD"; } >"$0"' EXIT` + "\n"
-	cmd := run.Command(ctx, "bash", "-ec", resume+commands, filepath.Join(s.home, "shell"))
+	args := append(slices.Clone(s.wrapper), "bash", "-ec", resume+commands, filepath.Join(s.home, "shell"))
+	cmd := run.Command(ctx, args[0], args[1:]...)
 	cmd.Env, cmd.Stdin = s.env, strings.NewReader(s.input)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
