@@ -39,7 +39,7 @@ func SlotAtRiskWords(s flink.Slot) string {
 }
 
 func restingSlotWords(s flink.Slot) string {
-	return fmt.Sprintf("Replication slot %s rests. If you drop it, the job misses changes. To drop it, %s", s.Name, DropSlot(s))
+	return fmt.Sprintf("Replication slot %s rests until the job runs again. If you drop it, the job misses changes. To drop it, %s", s.Name, DropSlot(s))
 }
 
 func eachSlot(all flink.Slots, words func(flink.Slot) string) (lines []string) {
@@ -69,14 +69,14 @@ func slotsHoldLog(f *Facts, _ *flink.Explanation) (finding, bool) {
 	var lines []string
 	if left, has := f.shown(flink.SlotLeft); has {
 		found.reason, found.since = string(flink.SlotLeft), left.Since
-		found.says = "The job has left a replication slot behind, and PostgreSQL keeps its log for it until the disk is full"
+		found.says = "The job has left a replication slot behind, for which PostgreSQL keeps its write-ahead log until the disk is full"
 		lines = eachSlot(slices.DeleteFunc(slices.Clone(f.Status.Slots), func(s flink.Slot) bool { return !s.IsLeft() }), LeftSlotWords)
 	}
 	if rest, has := f.shown(flink.SlotRests); has && (!f.Move.isUnderWay() || f.restsTooLong()) {
 		if found.reason == "" && f.restsTooLong() {
 			found.reason, found.since = string(flink.SlotRests), rest.Since.Add(flink.SlotMayRest)
 		}
-		found.says = sentences(found.says, "Since "+moment(rest.Since)+" PostgreSQL keeps its log for the job, which can fill the server's disk")
+		found.says = sentences(found.says, "Since "+moment(rest.Since)+" the job has not read its replication slot, so PostgreSQL's disk can fill up")
 		lines = append(lines, eachSlot(f.Status.Slots.Used(), restingSlotWords)...)
 	}
 	if len(lines) > 0 && len(f.Status.Slots) == flink.MaxReplicationSlots {
@@ -113,7 +113,7 @@ func (f *Facts) aboutSlots(a Advice) Advice {
 		slices.ContainsFunc(f.Status.Findings, func(one flink.Finding) bool {
 			return one.Kind == flink.RowsSkipped || one.Kind == flink.RowsMayBeSkipped
 		})
-	const staysUntold = "A slot that is not dropped keeps the log, and is no longer reported."
+	const staysUntold = "This drops no replication slot. PostgreSQL keeps its write-ahead log for each one that stays, and you get no further warning."
 	switch {
 	case a.Kind == flink.RemedyAllowChange && len(f.SlotsAtRisk) > 0:
 		a.Warning = sentences(a.Warning, sentences(eachSlot(f.SlotsAtRisk, SlotAtRiskWords)...)) + "."
@@ -121,7 +121,7 @@ func (f *Facts) aboutSlots(a Advice) Advice {
 	case lacksRows:
 		a.Warning = sentences(a.Warning, staysUntold)
 	default:
-		a.Title, a.Warning = "Acknowledge the slots", staysUntold
+		a.Title, a.Warning = "Acknowledge the replication slots", staysUntold
 	}
 	return a
 }

@@ -50,5 +50,8 @@ export const caller = (name: string) => name.replace(/^spiffe:\/\/[^/]+\//, "");
 /** NotApplied → Not applied */
 export const words = (name: string) => name.replace(/(?<=[a-z])[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
+/** The words for a reason or a finding. In Flink, a plain slot is one of a TaskManager. */
+export const reasonWords = (name: string) => words(name.replace(/^Slot(?=Left$|Rests$)/, "ReplicationSlot"));
+
 /** A word for a POSIX shell. */
 export const quoted = (word: string) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);

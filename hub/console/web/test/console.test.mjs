@@ -690,6 +690,27 @@ scenario("a job's page shows an open request, and withdraws it", async (page) =>
   await page.getByText("request restart-1:").waitFor({ state: "detached" });
 });
 
+scenario("a job's page names each slot that was left or rests, until it is acknowledged", async (page) => {
+  const reads = (slot) => {
+    const jar = { uri: "local:///opt/flink/usrlib/job.jar", entryClass: "com.example.Main", args: [`slot=${slot}@db`] };
+    return world.apply("copy", { cluster: "eu-1", settle: "10s", jar });
+  };
+  await reads("copy_orders");
+  while (!(await world.cli("get job copy -o json")).includes('"copy_orders"')) await page.waitForTimeout(500);
+  await reads("copy_refunds");
+  await page.goto("/jobs/default/copy");
+  await see(page, "slot copy_orders is left behind");
+  await see(page, "Running, replication slot left");
+  await accessible(page, "job-slot-left");
+  await world.cli("suspend copy --wait");
+  await see(page, "SELECT pg_drop_replication_slot('copy_refunds');");
+  await accessible(page, "job-slot-rests");
+  await click(page, "button", "Acknowledge the replication slots");
+  await accessible(page, "job-slot-acknowledge");
+  await page.getByRole("dialog").getByRole("button", { name: "Acknowledge" }).click();
+  await page.getByText("Replication slot copy_refunds rests").first().waitFor({ state: "detached" });
+});
+
 scenario("a page says that the hub is away, and continues after its restart", async (page) => {
   await click(page, "link", "Jobs");
   await see(page, "clicks");

@@ -1,4 +1,4 @@
-import { words } from "../format";
+import { reasonWords } from "../format";
 import type { Finding, Job } from "../gen/waterwheel/flink/v1/job_pb";
 import { Badge } from "./basics";
 
@@ -7,7 +7,7 @@ export const findingsOf = ({ status }: Job) => (status?.freshness === "live" ? s
 
 /** The name of a kind reads as a sentence, so a kind of a later release needs nothing here. */
 export function FindingBadge({ of }: { of: Finding }) {
-  return <Badge tone={of.silenced ? "idle" : "warn"}>{words(of.kind) + (of.silenced ? ", silenced" : "")}</Badge>;
+  return <Badge tone={of.silenced ? "idle" : "warn"}>{reasonWords(of.kind) + (of.silenced ? ", silenced" : "")}</Badge>;
 }
 
 /** For lists: each kind once, without the one that the state names already. */

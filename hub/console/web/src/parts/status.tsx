@@ -1,4 +1,4 @@
-import { secondsOf, span, withLocalTimes, words } from "../format";
+import { reasonWords, secondsOf, span, withLocalTimes } from "../format";
 import type { Job, Move } from "../gen/waterwheel/flink/v1/job_pb";
 import { Badge, type Tone } from "./basics";
 
@@ -30,7 +30,7 @@ export function State({ job }: { job: Job }) {
   const state = standsBy ? "Stopped" : reported;
   const reason = summary?.reason === "MoveBlocked" && move?.failover ? "FailoverBlocked" : (summary?.reason ?? "");
   const old = freshness === "stale" || freshness === "frozen";
-  const more = summary?.needsPerson && reason !== state ? words(reason).toLowerCase() : old ? freshness : "";
+  const more = summary?.needsPerson && reason !== state ? reasonWords(reason).toLowerCase() : old ? freshness : "";
   return <Badge tone={toneOf(job)}>{`${old ? "Was " : ""}${old ? state.toLowerCase() : state}${more && `, ${more}`}`}</Badge>;
 }
 
