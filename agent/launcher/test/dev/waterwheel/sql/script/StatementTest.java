@@ -68,8 +68,9 @@ class StatementTest {
     }
 
     private static StatementException opening(IOException failure) {
-        return assertThrows(StatementException.class, () -> one("SELECT '$(SECRET)'")
-                .guard(() -> {
+        return assertThrows(
+                StatementException.class,
+                () -> one("SELECT '$(SECRET)'").guard(() -> {
                     throw new UncheckedIOException(failure);
                 }));
     }

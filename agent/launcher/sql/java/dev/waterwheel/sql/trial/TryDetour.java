@@ -70,8 +70,9 @@ final class TryDetour extends Detour {
         Statement first = session.inserts.keySet().iterator().next();
         session.changes.standIns.forEach((table, isRead) -> {
             if (isRead) {
-                throw first.refuse("only the job's start creates or changes the table " + table.getObjectName()
-                        + ", so a try cannot read it. Leave out that statement; if the table is new, apply the job first");
+                throw first.refuse(
+                        "only the job's start creates or changes the table " + table.getObjectName()
+                                + ", so a try cannot read it. Leave out that statement; if the table is new, apply the job first");
             }
         });
         for (ContextResolvedTable table : sourcesOf(session)) {
