@@ -18,7 +18,9 @@ import org.apache.flink.streaming.api.graph.StreamGraph;
 
 /** Many {@link ReplayCase}s in one job: runs it, lets the sources age, edits and replays it, and restarts it. */
 final class ReplayBatch {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("oracle.patience", 120));
+
+    Settings settings = Settings.NONE;
 
     private final Flink flink;
     private final Path directory;
@@ -40,6 +42,7 @@ final class ReplayBatch {
         Table.ALL.clear();
         grow(false);
         runUntil(Runner.CURRENT.start(config(), script(), start), () -> true, () -> {});
+        cases.forEach(ReplayCase::judgeFirstTotal);
         grow(false);
         for (ReplayCase one : cases) {
             one.edited = true;
@@ -64,6 +67,15 @@ final class ReplayBatch {
         grow(true);
         runUntil(Runner.CURRENT.start(config(), script(), start), this::allAreRight, () -> {});
         cases.forEach(ReplayCase::judgeTables);
+    }
+
+    /** A run writes its rows, and leaves no snapshot. The next one reads them again, with more behind them. */
+    void fail() throws Exception {
+        JsonNode snapshot = start.get("snapshot");
+        restart();
+        start.set("snapshot", snapshot);
+        cases.forEach(one -> one.source.expectRereading());
+        restart();
     }
 
     /** Takes back the edits that cannot be replayed, and allows each loss that a statement's own line names. */
@@ -136,7 +148,7 @@ final class ReplayBatch {
     }
 
     private Configuration config() {
-        Configuration config = Settings.NONE.forRunner(directory.resolve("t1/r" + run + "/checkpoints"));
+        Configuration config = settings.forRunner(directory.resolve("t1/r" + run + "/checkpoints"));
         config.set(CoreOptions.DEFAULT_PARALLELISM, parallelism);
         if (onRequest) { // no edit of a result keeps the state of a sink that holds its rows
             config.setString("table.exec.sink.upsert-materialize", "NONE");

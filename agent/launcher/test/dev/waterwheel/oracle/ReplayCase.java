@@ -1,6 +1,7 @@
 package dev.waterwheel.oracle;
 
 import dev.waterwheel.oracle.SalesQuery.Shape;
+import dev.waterwheel.sql.Scripts;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ final class ReplayCase {
                         Shape.PAIRS,
                         Shape.TOP_BY_PLACE,
                         Shape.TOP_BY_SALE);
-        before = new SalesQuery(name + "_edited", source.hasUpserts() ? Shape.TOTAL : chance.anyOf(shapes), source);
+        before = new SalesQuery(name + "_edited", source.onlyAppends() ? chance.anyOf(shapes) : Shape.TOTAL, source);
         before.above = chance.oneIn(3) ? 40_000 : 0;
         before.having = chance.oneIn(5) ? chance.anyOf(List.of("<", ">")) : "";
         after = before.copy();
@@ -57,24 +58,39 @@ final class ReplayCase {
             after.plus = before.shape == Shape.BY_HOUR || before.shape == Shape.COPY ? 1 : 0;
             after.stored = after.plus == 0 ? before.stored : after.stored;
         } else {
-            boolean canTakeTheLast = before.shape == Shape.TOTAL && !source.hasUpserts();
-            after.total = canTakeTheLast && chance.oneIn(3) ? "LAST_VALUE" : chance.anyOf(List.of("MAX", "COUNT"));
+            boolean canTakeTheLast = before.shape == Shape.TOTAL && source.onlyAppends();
+            List<String> totals = source.input == Input.CHANGELOG ? List.of("COUNT") : List.of("MAX", "COUNT");
+            after.total = canTakeTheLast && chance.oneIn(3) ? "LAST_VALUE" : chance.anyOf(totals);
             after.places = chance.oneIn(4) ? 1 : 3;
             after.lowerCase = chance.oneIn(8);
         }
         if (!chance.oneIn(3)) {
             others.add(new SalesQuery(
                     name + "_other",
-                    chance.oneIn(4) && !source.hasUpserts() ? Shape.TOP_BY_PLACE : Shape.TOTAL,
+                    chance.oneIn(4) && source.onlyAppends() ? Shape.TOP_BY_PLACE : Shape.TOTAL,
                     source));
         }
         losesHeadBefore = chance.oneIn(5);
         losesHeadDuring = !losesHeadBefore && !(source instanceof SalesFiles) && chance.oneIn(7);
     }
 
+    void expectAFailure() {
+        Stream.concat(Stream.of(before, after), others.stream()).forEach(query -> query.isAhead = true);
+    }
+
+    /** One statement without a mini-batch would keep it from the whole job. */
+    boolean worksInBatches() {
+        return Stream.of(before, after)
+                .allMatch(query -> Scripts.worksInBatches(Settings.DELAY.forPlanner(), statementsWith(query)));
+    }
+
     List<String> statements() {
+        return statementsWith(edited ? after : before);
+    }
+
+    private List<String> statementsWith(SalesQuery query) {
         List<String> all = new ArrayList<>(List.of(source.declaration()));
-        all.addAll((edited ? after : before).statements());
+        all.addAll(query.statements());
         others.forEach(other -> all.addAll(other.statements()));
         return all;
     }
@@ -103,8 +119,18 @@ final class ReplayCase {
     }
 
     void judgeTables() {
-        wrongTables()
-                .forEach(query -> faults.add(query.name + " has " + query.found() + ", expected " + query.expected()));
+        wrongTables().forEach(this::blame);
+    }
+
+    /** A replay could mend a total that the first run has got wrong. */
+    void judgeFirstTotal() {
+        if (before.shape == Shape.TOTAL && !before.found().equals(before.expected())) {
+            blame(before);
+        }
+    }
+
+    private void blame(SalesQuery query) {
+        faults.add(query.name + " has " + query.found() + ", expected " + query.expected());
     }
 
     void judgeAccount() {

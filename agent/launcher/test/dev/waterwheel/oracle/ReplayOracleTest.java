@@ -20,6 +20,9 @@ class ReplayOracleTest {
     private static final String BROKER = System.getProperty("oracle.kafka");
     private static final int BATCH = 25;
 
+    /** It has a delay, and no failure. */
+    private static final int DELAYED_BATCH = 8;
+
     private final List<ReplayCase> all = new ArrayList<>();
 
     @TempDir
@@ -27,12 +30,23 @@ class ReplayOracleTest {
 
     @Test
     void exactTablesAreRightAndOtherStatementsStayRight() throws Exception {
+        assertRight(Integer.getInteger("oracle.batch", 0), CASES);
+    }
+
+    @Test
+    void aDelayChangesNoTable() throws Exception {
+        assertRight(DELAYED_BATCH, 6);
+    }
+
+    private void assertRight(int firstBatch, int wanted) throws Exception {
         Map<String, Long> outcomes = new TreeMap<>();
         try (Flink flink = new Flink()) {
-            for (int number = Integer.getInteger("oracle.batch", 0); all.size() < CASES; number++) {
-                for (ReplayCase one : runBatch(flink, number)) {
+            for (int number = firstBatch; all.size() < wanted; number++) {
+                for (ReplayCase one : runBatch(flink, number, Math.min(BATCH, wanted - all.size()))) {
                     all.add(one);
                     outcomes.merge(one.outcome, 1L, Long::sum);
+                    outcomes.merge("midway", one.source.story.contains(SalesLog.MIDWAY) ? 1L : 0, Long::sum);
+                    outcomes.merge("changing", one.source.onlyAppends() ? 0L : 1, Long::sum);
                     outcomes.merge("others", one.edited ? one.others.size() : 0L, Long::sum);
                     outcomes.merge(
                             "others_that_need_consent", one.verdict.says("other", "replay loses") ? 1L : 0, Long::sum);
@@ -45,25 +59,36 @@ class ReplayOracleTest {
             }
         }
         assertEquals(0, outcomes.get("wrong"));
-        assertTrue(outcomes.getOrDefault("exact", 0L) >= CASES / 5, "a proof that refuses all is never wrong");
+        assertTrue(outcomes.getOrDefault("exact", 0L) >= wanted / 5, "a proof that refuses all is never wrong");
     }
 
-    private List<ReplayCase> runBatch(Flink flink, int number) throws Exception {
+    private List<ReplayCase> runBatch(Flink flink, int number, int size) throws Exception {
         Chance chance = new Chance(SEED * 1_000_003 + number);
         Path root = directory.resolve("batch" + number);
         boolean onRequest = number % 4 == 1;
+        boolean hasDelay = number % 3 == 2;
+        boolean fails = number % 6 == 5;
         List<ReplayCase> cases = new ArrayList<>();
         try (SalesTopic.Broker broker = BROKER == null ? null : new SalesTopic.Broker(BROKER)) {
-            while (cases.size() < Math.min(BATCH, CASES - all.size())) {
-                String name = "b" + number + "c" + cases.size();
+            for (int drawn = 0; cases.size() < size; drawn++) {
+                String name = "b" + number + "c" + drawn;
                 SalesLog source = broker == null || chance.oneIn(3)
                         ? new SalesFiles(name, chance, root)
                         : new SalesTopic(name, chance, broker);
-                cases.add(new ReplayCase(name, source, onRequest, chance));
+                ReplayCase one = new ReplayCase(name, source, onRequest, chance);
+                if (fails) {
+                    one.expectAFailure();
+                }
+                if (!hasDelay || one.worksInBatches()) {
+                    cases.add(one);
+                }
             }
             ReplayBatch batch = new ReplayBatch(flink, root, cases, onRequest, number % 5 == 2 ? 2 : 1);
+            batch.settings = hasDelay ? Settings.DELAY : Settings.NONE;
             batch.replay();
-            if (number % 5 == 0) {
+            if (fails) {
+                batch.fail();
+            } else if (number % 5 == 0 || hasDelay) { // after a replay of changes, the batches return only then
                 batch.restart();
             }
         }

@@ -1,6 +1,6 @@
 package dev.waterwheel.oracle;
 
-/** One record of a {@link SalesLog}. No two have the same amount, so no ranking has a tie. */
+/** One record of a {@link SalesLog}. No two rows have the same amount, so no ranking has a tie. */
 final class Sale {
     final String id;
     /** Null: the record deletes its id. */
@@ -9,7 +9,11 @@ final class Sale {
     final long cents;
     final long second;
 
-    Sale(String id, String shop, long cents, long second) {
+    /** The record takes back an earlier one with the same values. */
+    final boolean isTakenBack;
+
+    Sale(String id, String shop, long cents, long second, boolean isTakenBack) {
+        this.isTakenBack = isTakenBack;
         this.id = id;
         this.shop = shop;
         this.cents = cents;
@@ -18,6 +22,6 @@ final class Sale {
 
     @Override
     public String toString() {
-        return id + "," + shop + "," + cents + "," + second;
+        return (isTakenBack || shop == null ? "-" : "") + id + "," + shop + "," + cents + "," + second;
     }
 }

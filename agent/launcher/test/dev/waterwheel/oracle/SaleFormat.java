@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.flink.api.common.serialization.AbstractDeserializationSchema;
 import org.apache.flink.api.common.serialization.DeserializationSchema;
 import org.apache.flink.configuration.ConfigOption;
+import org.apache.flink.configuration.ConfigOptions;
 import org.apache.flink.configuration.ReadableConfig;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.format.DecodingFormat;
@@ -18,9 +19,12 @@ import org.apache.flink.table.data.StringData;
 import org.apache.flink.table.factories.DeserializationFormatFactory;
 import org.apache.flink.table.factories.DynamicTableFactory;
 import org.apache.flink.table.types.DataType;
+import org.apache.flink.types.RowKind;
 
-/** The format "sale". It tells the oracle which records each source of a job has read. */
+/** The format "sale", in which a line that begins with a minus is a deletion. It tells the oracle which records each source of a job has read. */
 public final class SaleFormat implements DeserializationFormatFactory {
+    private static final ConfigOption<Input> INPUT =
+            ConfigOptions.key("input").enumType(Input.class).defaultValue(Input.APPENDED);
     private static final Map<UUID, Set<String>> READ = new ConcurrentHashMap<>();
 
     static final class Lines extends AbstractDeserializationSchema<RowData> {
@@ -41,8 +45,9 @@ public final class SaleFormat implements DeserializationFormatFactory {
         public RowData deserialize(byte[] line) {
             String[] fields = new String(line, StandardCharsets.UTF_8).split(",");
             idsRead().add(fields[0]);
-            return GenericRowData.of(
-                    StringData.fromString(fields[0]),
+            return GenericRowData.ofKind(
+                    line[0] == '-' ? RowKind.DELETE : RowKind.INSERT,
+                    StringData.fromString(fields[0].replace("-", "")),
                     StringData.fromString(fields[1]),
                     Long.valueOf(fields[2]),
                     Long.valueOf(fields[3]));
@@ -61,7 +66,7 @@ public final class SaleFormat implements DeserializationFormatFactory {
 
             @Override
             public ChangelogMode getChangelogMode() {
-                return ChangelogMode.insertOnly();
+                return options.get(INPUT).changes();
             }
         };
     }
@@ -78,6 +83,6 @@ public final class SaleFormat implements DeserializationFormatFactory {
 
     @Override
     public Set<ConfigOption<?>> optionalOptions() {
-        return Set.of();
+        return Set.of(INPUT);
     }
 }

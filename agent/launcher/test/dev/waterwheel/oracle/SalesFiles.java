@@ -3,6 +3,7 @@ package dev.waterwheel.oracle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ final class SalesFiles extends SalesLog {
     private final Path directory;
     private final List<Path> files = new ArrayList<>();
     private final boolean hasCoarseTimes;
+    private boolean extendsLastFile;
 
     SalesFiles(String name, Chance chance, Path root) throws IOException {
         super(name, chance);
@@ -24,22 +26,26 @@ final class SalesFiles extends SalesLog {
 
     @Override
     String options() {
-        return "'connector' = 'filesystem', 'path' = '" + directory
-                + "', 'format' = 'sale', 'source.monitor-interval' = '1 s'";
+        return "'connector' = 'filesystem', 'path' = '" + directory + "', 'format' = 'sale', 'sale.input' = '" + input
+                + "', 'source.monitor-interval' = '1 s'";
     }
 
     @Override
-    boolean hasUpserts() {
-        return false;
+    void expectRereading() {
+        extendsLastFile = true;
     }
 
+    /** Flink reads the files that it finds together in any order, so each run gets one file of changes. */
     @Override
     void write(boolean inOrder) throws IOException {
-        for (int left = inOrder ? 1 : 2 + chance.below(4); left > 0; left--) {
+        for (int left = inOrder || !onlyAppends() ? 1 : 2 + chance.below(4); left > 0; left--) {
             String lines = Stream.generate(() -> next(inOrder) + "\n")
-                    .limit(1 + chance.below(4))
+                    .limit(onlyAppends() ? 1 + chance.below(4) : 8 + chance.below(16))
                     .collect(Collectors.joining());
-            Path file = Files.writeString(directory.resolve(chance.below(1000) + "-" + files.size()), lines + last());
+            Path file = extendsLastFile
+                    ? files.get(files.size() - 1)
+                    : directory.resolve(chance.below(1000) + "-" + files.size());
+            Files.writeString(file, lines + last() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             files.add(Files.setLastModifiedTime(
                     file, FileTime.fromMillis(1000 * (closedUntil() + (hasCoarseTimes ? 0 : files.size())))));
         }

@@ -10,12 +10,15 @@ import java.util.Set;
 
 /** A source with a past. It remembers each record that was ever written to it. */
 abstract class SalesLog {
+    static final String MIDWAY = "begins midway";
+
     private static final List<String> SHOPS = List.of("tea", "Tea", "jam", "oil", "Oil", "rye");
     private static final int HOUR = 3600;
     private static final int ERA = 10 * HOUR;
 
     final String name;
     final Chance chance;
+    final Input input;
     final List<Sale> written = new ArrayList<>();
 
     /** Of the last record in each partition or new file. */
@@ -24,16 +27,33 @@ abstract class SalesLog {
     /** What has happened to it, for the report of a fault. */
     final List<String> story = new ArrayList<>();
 
+    /** The rows that a stream of changes can take back. If it begins midway, it has never had some of them. */
+    private final List<Sale> alive = new ArrayList<>();
+
     private int era;
 
     SalesLog(String name, Chance chance) {
         this.name = name;
         this.chance = chance;
+        input = chance.anyOf(List.of(Input.APPENDED, Input.APPENDED, Input.APPENDED, Input.UPSERTS, Input.CHANGELOG));
+        if (input == Input.CHANGELOG && !chance.oneIn(3)) {
+            SHOPS.forEach(shop -> alive.add(new Sale("before" + shop, shop, chance.below(100) * 1000L, 0, false)));
+            story.add(MIDWAY);
+        }
     }
 
     abstract String options();
 
-    abstract boolean hasUpserts();
+    final boolean hasUpserts() {
+        return input == Input.UPSERTS;
+    }
+
+    final boolean onlyAppends() {
+        return input == Input.APPENDED;
+    }
+
+    /** The job has read the newest records, and will read them again together with the next ones. */
+    void expectRereading() {}
 
     /** Spreads some new records over its partitions or files, and ends each of these with {@link #last}. */
     abstract void write(boolean inOrder) throws Exception;
@@ -42,10 +62,10 @@ abstract class SalesLog {
     abstract long loseHead() throws Exception;
 
     final String declaration() {
-        String rest = hasUpserts()
-                ? "PRIMARY KEY (id) NOT ENFORCED"
-                : "p AS PROCTIME(), ts AS TO_TIMESTAMP_LTZ(sec, 0), WATERMARK FOR ts AS ts - INTERVAL '5' SECOND";
-        return "CREATE TABLE " + name + " (id STRING, shop STRING, cents BIGINT, sec BIGINT, " + rest + ") WITH ("
+        String times =
+                ", p AS PROCTIME(), ts AS TO_TIMESTAMP_LTZ(sec, 0), WATERMARK FOR ts AS ts - INTERVAL '5' SECOND";
+        String rest = (onlyAppends() ? times : "") + (hasUpserts() ? ", PRIMARY KEY (id) NOT ENFORCED" : "");
+        return "CREATE TABLE " + name + " (id STRING, shop STRING, cents BIGINT, sec BIGINT" + rest + ") WITH ("
                 + options() + ")";
     }
 
@@ -58,9 +78,16 @@ abstract class SalesLog {
     /** Out of order, it has any time so far: much more than the watermark allows. */
     final Sale next(boolean inOrder) {
         long second = inOrder ? (era - 1L) * ERA + HOUR + written.size() * 200L : chance.below(era * ERA - HOUR);
+        if (input == Input.CHANGELOG && !alive.isEmpty() && chance.below(5) < 2) {
+            Sale old = alive.remove(chance.below(alive.size()));
+            written.add(new Sale(old.id, old.shop, old.cents, old.second, true));
+            return written.get(written.size() - 1);
+        }
         boolean deletes = hasUpserts() && chance.oneIn(4);
-        return add(
+        Sale sale = add(
                 "s" + (hasUpserts() ? chance.below(8) : written.size()), deletes ? null : chance.anyOf(SHOPS), second);
+        alive.add(sale);
+        return sale;
     }
 
     /** Its time closes all windows but its own. */
@@ -74,12 +101,15 @@ abstract class SalesLog {
     }
 
     private Sale add(String id, String shop, long second) {
-        written.add(new Sale(id, shop, chance.below(100) * 1000L + written.size() + 1, second));
+        written.add(new Sale(id, shop, chance.below(100) * 1000L + written.size() + 1, second, false));
         return written.get(written.size() - 1);
     }
 
-    /** The rows of its table, in the order of their arrival. */
+    /** The rows of its table, in the order of their arrival. Of a stream of changes it returns each change. */
     final Collection<Sale> rows() {
+        if (input == Input.CHANGELOG) {
+            return written;
+        }
         Map<String, Sale> rows = new LinkedHashMap<>();
         written.forEach(sale -> rows.compute(sale.id, (id, old) -> sale.shop == null ? null : sale));
         return rows.values();

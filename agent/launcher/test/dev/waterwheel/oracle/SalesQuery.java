@@ -36,6 +36,9 @@ final class SalesQuery implements Cloneable {
     int places = 2;
     int plus;
 
+    /** Its table keeps what a run has written after its last snapshot. */
+    boolean isAhead;
+
     private final SalesLog source;
 
     SalesQuery(String name, Shape shape, SalesLog source) {
@@ -53,7 +56,7 @@ final class SalesQuery implements Cloneable {
         return List.of(
                 "CREATE TABLE " + name
                         + " (k STRING, n BIGINT, v BIGINT, PRIMARY KEY (k, n) NOT ENFORCED) WITH ('connector' = 'oracle', 'table-name' = '"
-                        + stored + "')",
+                        + stored + (isAhead ? "', " + TableFacts.AHEAD : "'") + ")",
                 "INSERT INTO " + name + " "
                         + select().replace("KEY", lowerCase ? "LOWER(shop)" : "shop")
                                 .replace("SALES", source.name));
@@ -107,14 +110,29 @@ final class SalesQuery implements Cloneable {
                 List<Object> key = List.of(
                         lowerCase ? sale.shop.toLowerCase(Locale.ROOT) : sale.shop,
                         shape == Shape.BY_HOUR ? sale.second / HOUR : 0);
-                groups.computeIfAbsent(key, group -> new ArrayList<>())
-                        .addAll(Collections.nCopies((int) times, sale.cents));
+                List<Long> group = groups.computeIfAbsent(key, none -> new ArrayList<>());
+                if (sale.isTakenBack) {
+                    takeBack(sale.cents, group);
+                } else {
+                    group.addAll(Collections.nCopies((int) times, sale.cents));
+                }
             }
         }
+        groups.values().removeIf(List::isEmpty);
         Set<String> rows = new TreeSet<>();
         groups.forEach((key, cents) -> resultsOf(key.get(1), cents)
                 .forEach((n, v) -> rows.add("{k=" + key.get(0) + ", n=" + n + ", v=" + (v + plus) + "}")));
         return rows;
+    }
+
+    /** Without batches, a count and a sum ignore that for an empty key, and otherwise do not ask whether they have had the row. */
+    private static void takeBack(long cents, List<Long> group) {
+        if (group.size() <= 1) {
+            group.clear();
+        } else {
+            long first = group.remove(0);
+            group.set(0, group.get(0) + first - cents);
+        }
     }
 
     private Map<Object, Long> resultsOf(Object hour, List<Long> cents) {

@@ -55,9 +55,10 @@ final class SalesTopic extends SalesLog {
     SalesTopic(String name, Chance chance, Broker broker) throws Exception {
         super(name, chance);
         this.broker = broker;
-        partitions = 1 + chance.below(3);
-        upserts = chance.oneIn(5);
-        compacted = chance.oneIn(upserts ? 2 : 8);
+        boolean hasOneOrder = input == Input.CHANGELOG; // what a total makes of an unknown row depends on the order
+        partitions = hasOneOrder ? 1 : 1 + chance.below(3);
+        upserts = hasUpserts();
+        compacted = !hasOneOrder && chance.oneIn(upserts ? 2 : 8);
         producer = chance.oneIn(4) ? broker.transactional : broker.plain;
         Map<String, String> compaction = Map.of(
                 "cleanup.policy",
@@ -81,14 +82,10 @@ final class SalesTopic extends SalesLog {
     String options() {
         return (upserts
                         ? "'connector' = 'upsert-kafka', 'key.format' = 'raw'"
-                        : "'connector' = 'kafka', 'scan.startup.mode' = 'earliest-offset'")
+                        : "'connector' = 'kafka', 'scan.startup.mode' = 'earliest-offset', 'value.sale.input' = '"
+                                + input + "'")
                 + ", 'value.format' = 'sale', 'topic' = '" + name + "', 'properties.bootstrap.servers' = '"
                 + broker.address + "'";
-    }
-
-    @Override
-    boolean hasUpserts() {
-        return upserts;
     }
 
     /** Compaction must leave the records that a job has yet to read, so each of the first ones has the key of a later one. */

@@ -16,7 +16,7 @@ final class Settings {
     /** What the agent sets for spec.maxDelay. Operators then also pass rows without a copy. */
     static final Settings DELAY = new Settings(
             "waterwheel.speed=on",
-            "waterwheel.speed.also-known=oracle oracle-cdc",
+            "waterwheel.speed.also-known=oracle oracle-cdc sale",
             "waterwheel.speed.max-delay=1000",
             "waterwheel.speed.held-rows=200");
 
