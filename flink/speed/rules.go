@@ -42,7 +42,7 @@ var rules = []Rule{
 	{"no-mini-batch:time", nothing, "An operator or a sink of the job may use watermarks, which a mini-batch delays or replaces."},
 	{"no-mini-batch:state", nothing, "In batches, the job's state or results are not proven to be the same."},
 	{"no-mini-batch:midway", nothing, "A stream of changes can begin midway, after retention or a seek. Batches would then subtract rows that were never added."},
-	{"no-mini-batch:deletions", nothing, "Keys can leave a table whose sink is not exactly-once. After a failure, batches could leave such a key in it."},
+	{"no-mini-batch:deletions", nothing, "Rows can leave a table or a ranking, and its sink is not exactly-once. After a failure, batches could leave such a row in it."},
 	{"no-mini-batch:finished", nothing, "A source has finished, and Flink cannot add an operator to it."},
 	{"no-mini-batch:in-flight", nothing, "The run began with the rows in flight of an unaligned checkpoint, which fit no other operators. Restart the job."},
 	{"no-mini-batch:replay", nothing, "In batches, a replay of changing rows could leave deleted keys in a table. Restart the job after it has caught up."},

@@ -4,12 +4,14 @@ import static dev.waterwheel.internals.Feature.COMMIT_CHECK;
 import static dev.waterwheel.internals.Feature.EXPORT;
 import static dev.waterwheel.internals.Feature.RESCALE;
 import static dev.waterwheel.internals.Feature.SQL;
+import static dev.waterwheel.internals.Feature.SQL_EDITS;
 import static dev.waterwheel.internals.Feature.START;
 import static dev.waterwheel.internals.Feature.STATE_CHECK;
 import static dev.waterwheel.internals.Feature.TRY;
 import static dev.waterwheel.internals.Feature.WARM_UP;
 import static dev.waterwheel.internals.Owners.flink;
 import static dev.waterwheel.internals.Owners.library;
+import static dev.waterwheel.internals.Owners.table;
 
 /** The members of Flink's graphs, of their operators, and of their state. */
 public final class GraphMembers {
@@ -24,6 +26,15 @@ public final class GraphMembers {
     public static final DeclaredMethod SET_MAX_PARALLELISM = NODE.method("setMaxParallelism(int)", SQL);
     public static final DeclaredMethod SET_UID = NODE.method("setTransformationUID(String)", SQL);
     public static final DeclaredField OPERATOR_FACTORY = NODE.field("operatorFactory", COMMIT_CHECK);
+
+    // Operators of a mini-batch.
+    public static final DeclaredField BATCH_FUNCTION =
+            table(TABLE + "operators.bundle.AbstractMapBundleOperator").field("function", SQL_EDITS);
+    public static final DeclaredField ROW_COMPARISON = table(
+                    TABLE + "operators.aggregate.MiniBatchGroupAggFunction",
+                    TABLE + "operators.aggregate.MiniBatchGlobalGroupAggFunction",
+                    TABLE + "operators.deduplicate.ProcTimeMiniBatchDeduplicateKeepLastRowFunction")
+            .field("genRecordEqualiser", SQL_EDITS);
 
     // Snapshots.
     public static final DeclaredField OPERATOR_ID = flink(OPERATOR_STATE).field("operatorID", START);

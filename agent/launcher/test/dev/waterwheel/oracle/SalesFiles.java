@@ -32,6 +32,7 @@ final class SalesFiles extends SalesLog {
 
     @Override
     void expectRereading() {
+        super.expectRereading();
         extendsLastFile = true;
     }
 

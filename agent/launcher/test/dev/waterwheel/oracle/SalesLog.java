@@ -30,7 +30,11 @@ abstract class SalesLog {
     /** The rows that a stream of changes can take back. If it begins midway, it has never had some of them. */
     private final List<Sale> alive = new ArrayList<>();
 
+    /** The next records refund these, so that a sum returns to an earlier value. */
+    private final List<Sale> refundable = new ArrayList<>();
+
     private int era;
+    private int firstOfTheEra;
 
     SalesLog(String name, Chance chance) {
         this.name = name;
@@ -53,7 +57,11 @@ abstract class SalesLog {
     }
 
     /** The job has read the newest records, and will read them again together with the next ones. */
-    void expectRereading() {}
+    void expectRereading() {
+        if (onlyAppends()) {
+            refundable.addAll(written.subList(firstOfTheEra, written.size()));
+        }
+    }
 
     /** Spreads some new records over its partitions or files, and ends each of these with {@link #last}. */
     abstract void write(boolean inOrder) throws Exception;
@@ -71,6 +79,7 @@ abstract class SalesLog {
 
     final void grow(boolean inOrder) throws Exception {
         era++;
+        firstOfTheEra = written.size();
         lastIds.clear();
         write(inOrder);
     }
@@ -78,7 +87,11 @@ abstract class SalesLog {
     /** Out of order, it has any time so far: much more than the watermark allows. */
     final Sale next(boolean inOrder) {
         long second = inOrder ? (era - 1L) * ERA + HOUR + written.size() * 200L : chance.below(era * ERA - HOUR);
-        if (input == Input.CHANGELOG && !alive.isEmpty() && chance.below(5) < 2) {
+        if (!refundable.isEmpty()) {
+            Sale old = refundable.remove(0);
+            written.add(new Sale("s" + written.size(), old.shop, -old.cents, second, false));
+            return written.get(written.size() - 1);
+        } else if (input == Input.CHANGELOG && !alive.isEmpty() && chance.below(5) < 2) {
             Sale old = alive.remove(chance.below(alive.size()));
             written.add(new Sale(old.id, old.shop, old.cents, old.second, true));
             return written.get(written.size() - 1);

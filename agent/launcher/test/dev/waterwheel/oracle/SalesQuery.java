@@ -106,7 +106,7 @@ final class SalesQuery implements Cloneable {
                             .filter(other -> other.shop.equals(sale.shop))
                             .count()
                     : 1;
-            if (sale.cents > above && !isOpen) {
+            if ((above == 0 || sale.cents > above) && !isOpen) {
                 List<Object> key = List.of(
                         lowerCase ? sale.shop.toLowerCase(Locale.ROOT) : sale.shop,
                         shape == Shape.BY_HOUR ? sale.second / HOUR : 0);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.waterwheel.internals.Fields;
 import dev.waterwheel.oracle.TableFacts;
 import dev.waterwheel.sql.plan.Matching;
 import dev.waterwheel.sql.plan.Plan;
@@ -13,6 +14,7 @@ import dev.waterwheel.sql.planning.KeptPlanTest;
 import dev.waterwheel.sql.planning.Layout;
 import dev.waterwheel.sql.planning.Session;
 import dev.waterwheel.sql.script.CatalogChanges;
+import dev.waterwheel.sql.speed.NeverEqual;
 import dev.waterwheel.sql.speed.Speed;
 import java.lang.reflect.Constructor;
 import java.util.Arrays;
@@ -37,6 +39,9 @@ class SpeedTest {
     private static final String TOTALS = "INSERT INTO printed SELECT firm, SUM(cents) FROM orders GROUP BY firm;";
     private static final String COPY = "INSERT INTO dropped SELECT firm, cents FROM orders;";
     private static final String OF_CHANGES = TOTALS.replace("orders", "changes");
+    private static final String INTO_AHEAD =
+            "CREATE TABLE ahead (k STRING, v BIGINT, PRIMARY KEY (k) NOT ENFORCED) WITH ('connector' = 'oracle', "
+                    + TableFacts.AHEAD + "); INSERT INTO ahead SELECT ";
     private static final String DELAY = "waterwheel.speed.max-delay";
 
     private final Configuration config = Configuration.fromMap(Map.of(
@@ -179,21 +184,39 @@ class SpeedTest {
 
     @Test
     void batchesMissNoDeletionAfterAFailure() {
-        String into =
-                "CREATE TABLE ahead (k STRING, v BIGINT, PRIMARY KEY (k) NOT ENFORCED) WITH ('connector' = 'oracle', "
-                        + TableFacts.AHEAD + "); INSERT INTO ahead SELECT ";
-        String totalsOf = into + "firm, SUM(cents) FROM %s GROUP BY firm";
+        String totalsOf = INTO_AHEAD + "firm, SUM(cents) FROM %s GROUP BY firm";
         assertAnswers(
                 Speed.DELETIONS,
                 String.format(totalsOf, "stock"),
                 String.format(totalsOf, "orders") + " HAVING SUM(cents) < 9",
-                TOTALS + into + "CAST(id AS STRING), cents FROM stock WHERE cents > 9");
+                INTO_AHEAD + "CAST(n AS STRING), v FROM (SELECT v, ROW_NUMBER() OVER (ORDER BY v) AS n"
+                        + " FROM (SELECT SUM(cents) AS v FROM orders GROUP BY firm)) WHERE n < 3",
+                TOTALS + INTO_AHEAD + "CAST(id AS STRING), cents FROM stock WHERE cents > 9");
         assertAnswers(
                 Speed.BATCHES,
                 String.format(totalsOf, "orders"),
                 String.format(totalsOf, "orders") + " HAVING COUNT(*) > 3",
                 String.format(totalsOf, "stock").replace("at-least-once", "exactly-once"),
-                TOTALS + into + "firm, cents FROM changes");
+                TOTALS + INTO_AHEAD + "firm, cents FROM changes");
+    }
+
+    private long countRewriters(String script) {
+        assertEquals(Speed.BATCHES, answerOnBatches(script));
+        return session(script).job().graph.getStreamNodes().stream()
+                .filter(node -> !Fields.find(node.getOperatorFactory(), NeverEqual.class::isInstance)
+                        .isEmpty())
+                .count();
+    }
+
+    @Test
+    void aValueThatCanReturnIsWrittenAgainIfAFailedRunMayHaveChangedIt() {
+        String sums = INTO_AHEAD + "firm, SUM(cents) FROM orders GROUP BY firm";
+        String last = "(SELECT *, ROW_NUMBER() OVER (PARTITION BY firm ORDER BY p DESC) AS n FROM orders) WHERE n = 1";
+        assertEquals(1, countRewriters(sums));
+        assertEquals(1, countRewriters(sums.replace("SUM", "LAST_VALUE")));
+        assertEquals(1, countRewriters(TOTALS + INTO_AHEAD + "firm, cents FROM " + last));
+        assertEquals(0, countRewriters(sums.replace("SUM", "MAX")));
+        assertEquals(0, countRewriters(sums.replace("at-least-once", "exactly-once")));
     }
 
     /** Plans a job with a delay, which continues from a snapshot of a run without one. */

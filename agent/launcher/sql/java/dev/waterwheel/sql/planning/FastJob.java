@@ -2,6 +2,7 @@ package dev.waterwheel.sql.planning;
 
 import dev.waterwheel.sql.script.Tables;
 import dev.waterwheel.sql.speed.FinalValues;
+import dev.waterwheel.sql.speed.NeverEqual;
 import dev.waterwheel.sql.speed.Speed;
 import dev.waterwheel.sql.speed.Traits;
 import dev.waterwheel.sql.speed.Twins;
@@ -44,7 +45,7 @@ final class FastJob {
 
     private static String proveFinalValues(PlannedJob plain) {
         try {
-            return new FinalValues(PlannedJob::inputs, plain.readRepetitions()).findObstacle(plain.roots);
+            return new FinalValues(PlannedJob::inputs, plain.roots).findObstacle(plain.readRepetitions());
         } catch (RuntimeException | StackOverflowError e) { // the job must run all the same
             LoggerFactory.getLogger(FastJob.class).warn("The statements cannot be read, so no mini-batch is proven", e);
             return Speed.OTHER_STATE;
@@ -64,6 +65,13 @@ final class FastJob {
         }
     }
 
+    private static void rewriteUnchangedKeys(PlannedJob job) {
+        Set<Object> rewriters = new FinalValues(PlannedJob::inputs, job.roots).findRewriters();
+        job.graph.getStreamNodes().stream()
+                .filter(operator -> PlannedJob.holdsState(operator) && rewriters.contains(job.ownerOf(operator)))
+                .forEach(NeverEqual::install);
+    }
+
     /** Null: the job's state is not proven to be the same. */
     private PlannedJob inBatches(PlannedJob plain, Planner planner) {
         Map<String, String> batching = speed.optionsToBatch(plain.nodes);
@@ -73,7 +81,11 @@ final class FastJob {
             PlannedJob batched =
                     planner.apply(nodes -> Speed.optionsToSpareJoins().forEach(options::setString));
             Twins twins = new Twins(PlannedJob::inputs);
-            return twins.areAll(plain.roots, batched.roots) ? plain.runningAs(batched, twins) : null;
+            PlannedJob job = twins.areAll(plain.roots, batched.roots) ? plain.runningAs(batched, twins) : null;
+            if (job != null) {
+                rewriteUnchangedKeys(job);
+            }
+            return job;
         } catch (RuntimeException e) { // with a mini-batch, Flink expects updates of rows that some sinks only append
             LoggerFactory.getLogger(FastJob.class).info("The job runs without a mini-batch: {}", e.toString());
             return null;

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.table.catalog.ContextResolvedTable;
 import org.apache.flink.table.connector.source.ScanTableSource;
@@ -32,25 +33,49 @@ import org.apache.flink.types.RowKind;
  * since they take back only what their state has. No source promises it.
  */
 public final class FinalValues {
+    private static final String RANK = "Rank|(Sort)?Limit";
+
     /** They have no batches, but what they make of an unknown row depends on the updates that the batches leave out. */
-    private static final String HOLD_ROWS = "Join|Rank|(Sort)?Limit";
+    private static final String HOLD_ROWS = "Join|" + RANK;
+
+    /** Over appended rows, these never return to an earlier value. */
+    private static final String ONE_WAY = "(COUNT|MIN|MAX)\\(.*";
 
     private final Function<Object, List<Object>> inputs;
-    private final List<Repetition> statements;
+    private final List<Object> sinks;
 
-    public FinalValues(Function<Object, List<Object>> inputs, List<Repetition> statements) {
+    /** Takes the last node of each INSERT. */
+    public FinalValues(Function<Object, List<Object>> inputs, List<Object> sinks) {
         this.inputs = inputs;
-        this.statements = statements;
+        this.sinks = sinks;
     }
 
-    /** Takes the last node of each INSERT. It returns the answer of {@link Speed} against batches, or nothing if they are proven. */
-    public String findObstacle(List<Object> sinks) {
+    /** Returns the answer of {@link Speed} against batches, or nothing if they are proven. */
+    public String findObstacle(List<Repetition> statements) {
         if (sinks.stream().flatMap(this::withAllBefore).anyMatch(this::dependsOnTheBeginning)) {
             return Speed.MIDWAY;
-        } else if (sinks.stream().anyMatch(this::mayTakeBackOtherRows)) {
+        } else if (sinks.stream().anyMatch(sink -> mayTakeBackOtherRows(sink, statements))) {
             return Speed.OTHER_STATE;
         }
-        return sinks.stream().anyMatch(this::mayMissADeletion) ? Speed.DELETIONS : "";
+        return sinks.stream().anyMatch(sink -> mayMissADeletion(sink, statements)) ? Speed.DELETIONS : "";
+    }
+
+    /**
+     * A failed run can have written a value that the next one passes within a batch, back to the value in its state. These nodes must
+     * therefore write a key although it has not changed.
+     */
+    public Set<Object> findRewriters() {
+        return sinks.stream()
+                .filter(sink -> keepsKeysOfAFailedRun(Tables.of(sink)))
+                .flatMap(this::withAllBefore)
+                .filter(node -> Twins.worksInBatches(node) && !movesOneWay(node))
+                .collect(Collectors.toSet());
+    }
+
+    private static boolean movesOneWay(Object node) {
+        return kindOf(node).equals(Twins.TOTAL)
+                && !takesRowsBack(node)
+                && Twins.callsOf(node).stream().allMatch(call -> call.matches(ONE_WAY));
     }
 
     private boolean dependsOnTheBeginning(Object node) {
@@ -59,8 +84,8 @@ public final class FinalValues {
     }
 
     /** A lookup, a clock or expired state can make a row that is taken back differ from the one that was added. */
-    private boolean mayTakeBackOtherRows(Object sink) {
-        boolean readsAClock = findStatements(sink).anyMatch(statement -> !statement.decidingClocks.isEmpty());
+    private boolean mayTakeBackOtherRows(Object sink, List<Repetition> statements) {
+        boolean readsAClock = findWriters(sink, statements).anyMatch(statement -> !statement.decidingClocks.isEmpty());
         return withAllBefore(sink)
                 .filter(FinalValues::takesRowsBack)
                 .anyMatch(total -> readsAClock || findSenders(total).anyMatch(FinalValues::mayAnswerDifferently));
@@ -68,12 +93,14 @@ public final class FinalValues {
 
     /**
      * After a failure the job reads rows again that it has written. If one batch then has both the arrival of a key and its
-     * departure, it writes neither, and the key stays in the table.
+     * departure, it writes neither, and the key stays in the table. A ranking likewise hears nothing of a row that has entered it and
+     * left it again.
      */
-    private boolean mayMissADeletion(Object sink) {
-        boolean losesKeys =
-                findStatements(sink).anyMatch(statement -> statement.readsChanges || !statement.writesEachKeyAgain);
-        return losesKeys && followsBatches(sink) && keepsKeysOfAFailedRun(Tables.of(sink));
+    private boolean mayMissADeletion(Object sink, List<Repetition> statements) {
+        boolean losesKeys = findWriters(sink, statements)
+                .anyMatch(statement -> statement.readsChanges || !statement.writesEachKeyAgain);
+        boolean ranksBatches = withAllBefore(sink).anyMatch(node -> kindOf(node).matches(RANK) && followsBatches(node));
+        return (ranksBatches || losesKeys && followsBatches(sink)) && keepsKeysOfAFailedRun(Tables.of(sink));
     }
 
     /** A table that appends gets rows twice after a failure, with batches or without. */
@@ -105,7 +132,7 @@ public final class FinalValues {
         return withAllBefore(node).anyMatch(Twins::worksInBatches);
     }
 
-    private Stream<Repetition> findStatements(Object sink) {
+    private static Stream<Repetition> findWriters(Object sink, List<Repetition> statements) {
         return statements.stream().filter(statement -> statement.table.equals(Tables.name(Tables.of(sink))));
     }
 

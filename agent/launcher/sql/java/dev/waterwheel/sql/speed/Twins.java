@@ -126,7 +126,7 @@ public final class Twins {
         return inputs.apply(node).get(0);
     }
 
-    private static List<String> callsOf(Object total) {
+    static List<String> callsOf(Object total) {
         return Stream.of(TOTALS.<Object[]>get(total)).map(Object::toString).collect(Collectors.toList());
     }
 
