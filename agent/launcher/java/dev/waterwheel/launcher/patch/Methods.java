@@ -50,11 +50,30 @@ public final class Methods {
 
     /** The method must have no result. */
     public void returnIf(Code condition) {
+        insertBranch(condition, (method, added) -> added.add(new InsnNode(Opcodes.RETURN)));
+    }
+
+    public void returnIf(Code condition, Code result) {
+        insertBranch(condition, (method, added) -> {
+            Type type = Type.getReturnType(method.desc);
+            added.add(compile(method, result, type));
+            added.add(new InsnNode(type.getOpcode(Opcodes.IRETURN)));
+        });
+    }
+
+    /** The body follows the steps. */
+    public void beginIf(Code condition, Code... steps) {
+        insertBranch(
+                condition,
+                (method, added) -> Stream.of(steps).forEach(step -> added.add(compile(method, step, Type.VOID_TYPE))));
+    }
+
+    private void insertBranch(Code condition, BiConsumer<MethodNode, InsnList> branch) {
         change("body", Methods::isFirst, (method, first) -> {
             InsnList added = compile(method, condition, Type.BOOLEAN_TYPE);
             LabelNode body = new LabelNode();
             added.add(new JumpInsnNode(Opcodes.IFEQ, body));
-            added.add(new InsnNode(Opcodes.RETURN));
+            branch.accept(method, added);
             added.add(body);
             added.add(new FrameNode(Opcodes.F_SAME, 0, null, 0, null));
             added.add(new InsnNode(Opcodes.NOP)); // the body may begin with a frame of its own

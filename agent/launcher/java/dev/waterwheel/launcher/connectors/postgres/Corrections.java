@@ -2,13 +2,16 @@ package dev.waterwheel.launcher.connectors.postgres;
 
 import static dev.waterwheel.launcher.patch.Code.call;
 import static dev.waterwheel.launcher.patch.Code.evaluate;
+import static dev.waterwheel.launcher.patch.Code.invoke;
 
 import dev.waterwheel.launcher.connectors.cdc.EngineCorrections;
 import dev.waterwheel.launcher.connectors.cdc.hooks.Connections;
 import dev.waterwheel.launcher.connectors.postgres.hooks.Chunks;
 import dev.waterwheel.launcher.connectors.postgres.hooks.FirstRead;
+import dev.waterwheel.launcher.connectors.postgres.hooks.Retraction;
 import dev.waterwheel.launcher.connectors.postgres.hooks.Streaming;
 import dev.waterwheel.launcher.connectors.postgres.hooks.TableNames;
+import dev.waterwheel.launcher.patch.Code;
 import dev.waterwheel.launcher.patch.Patch;
 import dev.waterwheel.launcher.patch.Patches;
 import java.util.List;
@@ -21,6 +24,8 @@ final class Corrections {
     private static final String STREAM = POSTGRES + "PostgresStreamingChangeEventSource";
     private static final String REPLICATION = POSTGRES + "connection/PostgresReplicationConnection";
     private static final String PGOUTPUT = POSTGRES + "connection/pgoutput/PgOutputMessageDecoder";
+    private static final String EMITTER = POSTGRES + "PostgresChangeRecordEmitter";
+    static final String COORDINATOR = POSTGRES + "PostgresChangeEventSourceCoordinator";
     private static final String DRIVER = "org/postgresql/core/v3/replication/V3PGReplicationStream";
 
     private static final String CDC = "org/apache/flink/cdc/";
@@ -34,14 +39,18 @@ final class Corrections {
         if (!classes.has(POSTGRES + "PostgresObjectUtils")) { // Flink CDC adds this class to Debezium
             return;
         }
-        if (classes.correct("a restore can lose or repeat changes", Corrections::correctPosition)) {
+        boolean hasPosition = classes.correct("a restore can lose or repeat changes", Corrections::correctPosition);
+        if (hasPosition) {
             classes.correct("the first read in chunks can lose or repeat changes", Corrections::correctChunks);
             classes.correct("a TRUNCATE is not noticed", Corrections::noteTruncates);
         }
         classes.correct(
                 "a failure just after the first read in chunks can lose changes", Corrections::correctConfirmation);
         classes.correct("each decoder but pgoutput can lose all changes", Corrections::correctTableNames);
-        classes.correct("a first read that begins again can repeat changes", Corrections::correctFirstRead);
+        if (classes.correct("a first read that begins again can repeat changes", Corrections::correctFirstRead)
+                && hasPosition) {
+            classes.correct("a first read that begins again leaves deleted rows", Corrections::retractOldRows);
+        }
         EngineCorrections.apply(classes);
         classes.correct("the incremental source stops late, and leaves connections", Corrections::correctEnd);
     }
@@ -98,8 +107,7 @@ final class Corrections {
 
     private static void noteTruncates(Patch patch) {
         patch.in(PGOUTPUT, "isTruncateEventsIncluded").atReturn(call(Streaming.class, "decodesTruncate", "result"));
-        patch.in(POSTGRES + "PostgresChangeRecordEmitter", "emitTruncateRecord")
-                .returnIf(call(Streaming.class, "dropsTruncate"));
+        patch.in(EMITTER, "emitTruncateRecord").returnIf(call(Streaming.class, "dropsTruncate"));
         patch.in(DEBEZIUM + "heartbeat/HeartbeatImpl", "heartbeat")
                 .afterCall("expired", call(Streaming.class, "sendsHeartbeat", "result"));
     }
@@ -129,6 +137,51 @@ final class Corrections {
                                 "this.jdbcConnection.connection()"));
         patch.in(REPLICATION, "createReplicationSlot").replaceCall("execute", call(FirstRead.class, "createSlot"));
         patch.in(REPLICATION, "initConnection").atEntry(call(FirstRead.class, "dropSlot", "this.pgConnection()"));
+    }
+
+    /** Debezium's own stream runs once before the first read. Without an offset, it begins at the position of the slot. */
+    private static void retractOldRows(Patch patch) {
+        Code isUnderWay = call(Retraction.class, "isUnderWay");
+        patch.in(EngineCorrections.FUNCTION, "run").atEntry(call(Retraction.class, "noteAttempt", "this"));
+        // This comes between the call and FirstRead, which hides the slot.
+        patch.in(POSTGRES + "PostgresConnectorTask", "start")
+                .afterCall(
+                        "getReplicationSlotState",
+                        call(
+                                Retraction.class,
+                                "noteSlot",
+                                "result",
+                                "$1.asProperties()",
+                                "this.jdbcConnection.connection()"));
+        patch.in(REPLICATION, "parseSlotCreation")
+                .atReturn(call(Retraction.class, "holdView", "result.snapshotName()", "result.startLsn().asLong()"));
+        patch.in(DEBEZIUM + "jdbc/JdbcConnection", "commit").replaceCall("commit", call(Retraction.class, "commit"));
+        patch.in(PGOUTPUT, "close").returnIf(isUnderWay); // it would close the connection of the view
+        patch.in(POSTGRES + "PostgresSnapshotChangeEventSource", "setSnapshotTransactionIsolationLevel")
+                .returnIf(call(Retraction.class, "end"));
+
+        patch.in(COORDINATOR, "executeCatchUpStreaming").beginIf(isUnderWay, invoke("streamEvents", "$1", "$3", "$4"));
+        patch.in(REPLICATION, "initReplicationSlot")
+                .afterCall("getSlotInfo", call(Retraction.class, "noteSlotPosition", "result.latestFlushedLsn()"));
+        patch.in(REPLICATION, "initReplicationSlot")
+                .afterCall("startLsn", call(Retraction.class, "chooseStart", "result"));
+        patch.in(STREAM, "processMessages").beginIf(isUnderWay, evaluate("$3.preSnapshotStart()"));
+        patch.in(STREAM, "processMessages").afterCall("isRunning", call(Retraction.class, "streamsOn", "result"));
+        patch.in(PGOUTPUT, "handleBeginMessage").atEntry(call(Retraction.class, "noteBegin", "$1"));
+        patch.in(OFFSET, "getOffset").atReturn(call(Retraction.class, "describe", "result"));
+
+        for (String method : List.of("decodeUpdate", "decodeDelete")) {
+            patch.in(PGOUTPUT, method).atEntry(call(Retraction.class, "noteChange", "$1"));
+        }
+        patch.in(POSTGRES + "PostgresEventDispatcher", "dispatchLogicalDecodingMessage")
+                .returnIf(isUnderWay);
+        patch.in(EMITTER, "getNewColumnValues").returnIf(isUnderWay, evaluate("this.getOldColumnValues()"));
+        patch.in(EMITTER, "emitChangeRecords").returnIf(isUnderWay);
+        patch.in(EMITTER, "emitChangeRecords")
+                .beginIf(
+                        call(Retraction.class, "givesPair", "this.getOperation()"),
+                        invoke("emitReadRecord", "$2", "$1"),
+                        invoke("emitDeleteRecord", "$2", "$1"));
     }
 
     private static void correctEnd(Patch patch) {

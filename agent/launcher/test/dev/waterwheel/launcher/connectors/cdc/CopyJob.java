@@ -56,6 +56,12 @@ public final class CopyJob {
     /** How often the running job has each row, by table. */
     private static final Map<String, Map<String, Integer>> COPIES = new ConcurrentHashMap<>();
 
+    /** The values of all tables by their keys, as a sink without transactions has them. They outlast a job. */
+    public static final Map<Object, String> WRITTEN = new ConcurrentHashMap<>();
+
+    /** A row with this key fails the job; null: none. */
+    public static volatile Object harmfulKey;
+
     public static volatile long nanosForARow;
 
     /** How many different rows the last snapshot of a table has. */
@@ -74,6 +80,9 @@ public final class CopyJob {
 
     /** Of the sources. With 1 they are chained to their counters, so no rows wait in the network. */
     public int parallelism = 2;
+
+    /** How often Flink restarts the job after a failure. */
+    public int restarts;
 
     public CopyJob(MiniCluster flink, Path directory, Map<String, String> optionsOfTables) {
         this.flink = flink;
@@ -138,11 +147,18 @@ public final class CopyJob {
 
     private JobGraph build(ClassLoader classes) {
         Configuration config = Configuration.fromMap(Map.of(
-                "parallelism.default", Integer.toString(parallelism),
-                "restart-strategy.type", "none",
-                "execution.checkpointing.interval", "1000 d",
-                "execution.checkpointing.dir", directory.toUri().toString(),
-                "execution.checkpointing.externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION"));
+                "parallelism.default",
+                Integer.toString(parallelism),
+                "restart-strategy.type",
+                restarts == 0 ? "none" : "fixed-delay",
+                "restart-strategy.fixed-delay.attempts",
+                Integer.toString(restarts),
+                "execution.checkpointing.interval",
+                "1000 d",
+                "execution.checkpointing.dir",
+                directory.toUri().toString(),
+                "execution.checkpointing.externalized-checkpoint-retention",
+                "RETAIN_ON_CANCELLATION"));
         StreamExecutionEnvironment env = new StreamExecutionEnvironment(config, classes);
         StreamTableEnvironment tables = StreamTableEnvironment.create(
                 env, EnvironmentSettings.newInstance().withClassLoader(classes).build());
@@ -202,6 +218,10 @@ public final class CopyJob {
                 LockSupport.parkNanos(nanosForARow);
             }
             boolean adds = row.getKind() == RowKind.INSERT || row.getKind() == RowKind.UPDATE_AFTER;
+            if (row.getField(0).equals(harmfulKey)) {
+                throw new IllegalArgumentException("The job cannot take " + row);
+            }
+            WRITTEN.compute(row.getField(0), (key, old) -> adds ? key + ":" + row.getField(1) : null);
             copy.merge(row.getField(0) + ":" + row.getField(1), adds ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
             return "";
         }

@@ -2,9 +2,14 @@ package dev.waterwheel.launcher.connectors.postgres;
 
 import static dev.waterwheel.launcher.connectors.cdc.CopyJob.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.launcher.connectors.cdc.CopyJob;
+import dev.waterwheel.launcher.connectors.postgres.hooks.Retraction;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -17,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -79,7 +86,9 @@ class CorrectionsTest {
     @AfterEach
     void dropSlots() throws Exception {
         CopyJob.nanosForARow = 0;
+        CopyJob.harmfulKey = null;
         job.cancel();
+        CopyJob.WRITTEN.clear();
         run("SELECT pg_terminate_backend(pid) " + OTHERS);
         awaitNoConnection();
         run("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots");
@@ -159,6 +168,97 @@ class CorrectionsTest {
         job.start();
         awaitExact("orders");
         assertEquals(0, count("FROM pg_replication_slots WHERE temporary"));
+    }
+
+    /** The second attempt fails amid its pairs. During those of the third, rows change after its view. */
+    @Test
+    void aRepeatedFirstReadTakesBackTheRowsThatAreGone() throws Exception {
+        run("INSERT INTO orders SELECT n, 0 FROM generate_series(1, 9000) n");
+        define(false, "orders");
+        job.parallelism = 1;
+        CopyJob.nanosForARow = 2_000_000;
+        job.start();
+        await("early rows", () -> CopyJob.WRITTEN.containsKey(100L));
+        job.cancel();
+        run("DELETE FROM orders WHERE id = 10; SELECT pg_logical_emit_message(true, 'a', 'b')");
+        run("UPDATE orders SET cents = 1 WHERE id > 1000; INSERT INTO refunds VALUES (1, 1); TRUNCATE refunds");
+        run("DELETE FROM orders WHERE id IN (20, 30); INSERT INTO orders VALUES (30, 7)");
+        run("UPDATE orders SET id = -40 WHERE id = 40");
+        job.start();
+        await("the first deletion", () -> !CopyJob.WRITTEN.containsKey(10L));
+        job.cancel();
+        assertTrue(CopyJob.WRITTEN.containsKey(20L), "The failure was not amid the pairs");
+
+        job.start();
+        await("the view", () -> count(OTHERS + " AND query LIKE 'START_REPLICATION%'") == 1);
+        run("DELETE FROM orders WHERE id = 50; UPDATE orders SET cents = 2 WHERE id = 60");
+        CopyJob.nanosForARow = 0;
+        awaitExact("orders");
+        assertNoOtherRowIsWritten();
+        assertFalse(savesIncompleteRetraction());
+        assertEquals(0, count("FROM pg_replication_slots WHERE temporary"));
+
+        job.stop();
+        run("DELETE FROM orders WHERE id = 70");
+        job.isCorrected = false;
+        job.start();
+        awaitExact("orders");
+    }
+
+    @Test
+    void anOldRowThatFailsTheJobIsLeftOutInTheEnd() throws Exception {
+        run("SELECT pg_create_logical_replication_slot('orders', 'pgoutput')");
+        run("DELETE FROM orders WHERE id = -1");
+        define(false, "orders");
+        job.restarts = 4;
+        CopyJob.harmfulKey = -1L;
+        job.start();
+        await("the other row", () -> CopyJob.WRITTEN.containsKey(-2L));
+        awaitExact("orders");
+        assertTrue(savesIncompleteRetraction());
+    }
+
+    @Test
+    void noRowIsMadeUpFromTheKeyOfADeletion() throws Exception {
+        run("SELECT pg_create_logical_replication_slot('orders', 'pgoutput')");
+        run(
+                "ALTER TABLE orders REPLICA IDENTITY DEFAULT; UPDATE orders SET cents = 1; DELETE FROM orders WHERE id = -1");
+        define(false, "orders");
+        CopyJob.harmfulKey = -1L;
+        job.start();
+        awaitExact("orders");
+        assertTrue(savesIncompleteRetraction());
+    }
+
+    @Test
+    void aStopAmidTheChunksRepeatsNone() throws Exception {
+        run("INSERT INTO orders SELECT n, 0 FROM generate_series(1, 3000) n; ANALYZE orders");
+        define(true, "orders");
+        job.parallelism = 1;
+        CopyJob.nanosForARow = 5_000_000;
+        job.start();
+        await("a row", () -> !CopyJob.WRITTEN.isEmpty());
+        job.stop();
+        assertTrue(CopyJob.WRITTEN.size() < 3000, "The stop was not amid the chunks");
+        run("DELETE FROM orders WHERE id % 10 = 0");
+        CopyJob.nanosForARow = 0;
+        job.start();
+        awaitExact("orders");
+        assertNoOtherRowIsWritten();
+    }
+
+    private void assertNoOtherRowIsWritten() throws SQLException {
+        Set<String> written = new TreeSet<>(CopyJob.WRITTEN.values());
+        List<String> rows = query("SELECT id || ':' || cents FROM orders");
+        assertTrue(written.containsAll(rows), "The sink lacks rows");
+        rows.forEach(written::remove);
+        assertEquals(Set.of(), written);
+    }
+
+    private boolean savesIncompleteRetraction() throws Exception {
+        job.checkpoint();
+        byte[] saved = Files.readAllBytes(Path.of(URI.create(job.snapshot + "/_metadata")));
+        return new String(saved, StandardCharsets.ISO_8859_1).contains(Retraction.INCOMPLETE);
     }
 
     /** Each writer has its own rows. Its transactions overlap with the others', change keys, and give many rows one address. */

@@ -32,11 +32,18 @@ public final class FirstRead {
         HAS_OFFSET.set(offset != null);
     }
 
+    static boolean readsTables(Properties settings) {
+        return settings.getProperty("snapshot.mode", "initial").matches("(?i)initial|exported");
+    }
+
+    static boolean findsOldSlot(Object slot, Properties settings) {
+        return slot != null && !HAS_OFFSET.get() && readsTables(settings);
+    }
+
     /** Returns null in the place of a slot that exists, if Debezium is to create the temporary one. */
     public static Object hideSlot(Object slot, Properties settings, Connection database) throws SQLException {
         TO_CREATE.remove();
-        boolean readsTables = settings.getProperty("snapshot.mode", "initial").matches("(?i)initial|exported");
-        if (slot == null || HAS_OFFSET.get() || !readsTables) {
+        if (!findsOldSlot(slot, settings)) {
             return slot;
         }
         try (Statement statement = database.createStatement();

@@ -66,6 +66,10 @@ public final class LogPosition {
         floor = Math.max(floor, address);
     }
 
+    boolean hasReached(long address) {
+        return floor >= address;
+    }
+
     /** Only pgoutput tells this at the start of a transaction. */
     void noteOwnCommit(long address) {
         ownCommit = address;

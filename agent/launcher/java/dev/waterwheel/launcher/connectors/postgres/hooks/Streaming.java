@@ -79,6 +79,10 @@ public final class Streaming {
         }
     }
 
+    static boolean hasReached(long address) {
+        return CURRENT.get().position.hasReached(address);
+    }
+
     public static boolean dropsRecord() {
         Streaming stream = CURRENT.get();
         return stream != null && !stream.position.admitRecord();
