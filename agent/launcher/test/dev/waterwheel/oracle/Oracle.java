@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.flink.util.FileUtils;
 
 /** Looks for edits whose tables break the verdict of the check. docs/testing.md explains its system properties. */
@@ -85,13 +86,15 @@ public final class Oracle {
     }
 
     /**
-     * The result of a mutant can depend on the order of its rows, for example if the key of its sink is not unique. Several inputs and
-     * mini-batches change that order. There, a wrong edit counts only if its new script is right without an edit for three inputs.
+     * The result of a mutant can depend on the order of its rows, for example if the key of its sink is not unique. Several inputs,
+     * mini-batches and windows change that order. There, a wrong edit counts only if its new script is right without an edit for three inputs.
      */
     private void setAsideUnstable(List<Triple> drawn, Batch failed) throws Exception {
         List<Triple> suspects = drawn.stream()
                 .filter(triple -> triple.isWrong() && triple.verdict != null)
-                .filter(triple -> mergesRows(triple.after) || failed.settingsAfter.hasMiniBatch())
+                .filter(triple -> mergesRows(triple.after)
+                        || upsertsWindows(triple.after)
+                        || failed.settingsAfter.hasMiniBatch())
                 .collect(Collectors.toList());
         List<Triple> controls = new ArrayList<>();
         for (int i = 0; i < 3 * suspects.size(); i++) {
@@ -119,6 +122,12 @@ public final class Oracle {
                 suspects.get(i / 3).setAside = "differs also without an edit";
             }
         }
+    }
+
+    /** The groups of one window have timers of the same time, and a restore changes the order in which those fire. */
+    private static boolean upsertsWindows(Script script) {
+        return script.all.has("PRIMARY KEY")
+                && Stream.of("TUMBLE", "HOP", "CUMULATE", "SESSION").anyMatch(script.all::has);
     }
 
     private static boolean mergesRows(Script script) {
