@@ -186,6 +186,7 @@ type Process struct {
 	DigestFails   bool      // its pod names its image by a digest, which the node cannot pull or execute
 	Terminating   bool      // its pod was deleted, so Kubernetes replaces it
 	Node          string    // where it runs; empty: on a host, or nowhere yet
+	FatalTask     *Cause    `json:",omitzero"` // the failure of a task by which it has last ended; nil: none is known
 }
 
 // Reasons for which a process waits that the planner tells apart.

@@ -168,4 +168,14 @@ func namesAPartitionTwice(places string) bool {
 type FailedRecord struct {
 	Place string `json:",omitzero"` // as [SOURCE/]TOPIC:PARTITION:OFFSET; empty: none is known
 	Lines string `json:",omitzero"` // of the statements of SQL at fault, separated by commas; empty: not known
+	By    string `json:",omitzero"` // what has failed for just this record; empty: it may be the fault of another
 }
+
+// Values of FailedRecord.By.
+const (
+	ProvenByFormat = "format"
+	ProvenByStep   = "step"
+)
+
+// IsProven reports whether the failure was about this record. Release 1.0 also named records that were only being read.
+func (r FailedRecord) IsProven() bool { return r.By != "" }

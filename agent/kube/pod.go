@@ -14,6 +14,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
 	"github.com/waterwheel-io/waterwheel/internal/joblog"
 )
@@ -44,6 +45,10 @@ func processOf(p *corev1.Pod) flink.Process {
 	}
 	if last := terminated(s); last != nil {
 		proc.Reason = ending(last)
+		proc.FatalTask = failure.OfFatalTask(last.Message)
+		if proc.FatalTask != nil {
+			proc.FatalTask.At = last.FinishedAt.Time
+		}
 	}
 	if ended(p) {
 		proc.State, proc.ExitCode, proc.EndedAt = flink.ProcessExited, -1, endedAt(p)

@@ -71,7 +71,9 @@ func (r *Runtime) observe(run flink.Run, recorded []started, own []found) flink.
 			p.State = flink.ProcessRunning
 		} else {
 			p.State, p.ExitCode = flink.ProcessExited, d.exit(s.role)
-			p.Reason = r.lastWords(d, s.role, p.ExitCode)
+			end := r.lastWords(d, s.role, p.ExitCode)
+			p.Reason = end.reason
+			p.FatalTask = end.fatalTask
 		}
 		if s.role.jobManager {
 			if s.role.start >= newest { // of many starts, the last

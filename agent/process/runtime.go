@@ -54,7 +54,7 @@ type Runtime struct {
 	declared map[string]int64         // bytes by run name, of runs that live
 	admitted map[string]int64         // bytes by run name, of runs being brought up
 	locked   map[string]chan struct{} // runs that are being changed; closed when done
-	reasons  map[string]string        // last words by log path, of processes that have ended
+	reasons  map[string]ending        // last words by log path, of processes that have ended
 }
 
 // fresh is how old a look at the processes may be for an answer.
@@ -83,7 +83,7 @@ func New(cfg Config) (*Runtime, error) {
 	return &Runtime{
 		cfg: cfg, site: hex.EncodeToString(sum[:6]), poke: make(chan struct{}, 1),
 		declared: map[string]int64{}, admitted: map[string]int64{},
-		locked: map[string]chan struct{}{}, reasons: map[string]string{},
+		locked: map[string]chan struct{}{}, reasons: map[string]ending{},
 		downloads: &pluginDownloads{dir: filepath.Join(dir, "plugins"), repository: maven.Repository(cfg.Maven), byFile: map[string]*download{}},
 	}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"os"
 	"strings"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
@@ -27,31 +28,45 @@ func (d runDir) cameUp(jm role) bool {
 const (
 	tailBytes  = 64 << 10
 	reasonRune = 300
+
+	// fatalBytes has room for the stacks that follow a fatal failure, each of which can quote a large row.
+	fatalBytes = 1 << 20
 )
+
+// ending is what the log of a process tells of its end.
+type ending struct {
+	reason    string
+	fatalTask *flink.Cause
+}
 
 // lastWords is the cause of a process's end as its log tells it; empty for ends
 // by a signal or without a fault. Of an ended process it does not change.
-func (r *Runtime) lastWords(d runDir, ro role, exit int) string {
+func (r *Runtime) lastWords(d runDir, ro role, exit int) ending {
 	if exit <= 0 || exit == 128+9 || exit == 128+15 {
-		return ""
+		return ending{}
 	}
 	log := d.log(ro)
 	r.mu.Lock()
-	reason, ok := r.reasons[log]
+	end, ok := r.reasons[log]
 	r.mu.Unlock()
 	if ok {
-		return reason
+		return end
 	}
-	if reason = cause(tail(log)); reason == "" {
-		reason = lastLine(tail(d.out(ro)))
+	end.reason = cause(tail(log, tailBytes))
+	if end.reason == "" {
+		end.reason = lastLine(tail(d.out(ro), tailBytes))
+	}
+	end.fatalTask = failure.OfFatalTask(tail(log, fatalBytes))
+	if st, err := os.Stat(log); err == nil && end.fatalTask != nil {
+		end.fatalTask.At = st.ModTime().UTC()
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.reasons) >= 1000 { // it fills up with runs that are long gone
 		clear(r.reasons)
 	}
-	r.reasons[log] = reason
-	return reason
+	r.reasons[log] = end
+	return end
 }
 
 // cause finds what went wrong in the end of a Flink log: memory before all else,
@@ -93,18 +108,18 @@ func shortened(s string) string {
 }
 
 // tail is the end of a file, empty when it cannot be read.
-func tail(path string) string {
+func tail(path string, most int64) string {
 	f, err := os.Open(path)
 	if err != nil {
 		return ""
 	}
 	defer f.Close()
-	if st, err := f.Stat(); err == nil && st.Size() > tailBytes {
-		if _, err := f.Seek(-tailBytes, io.SeekEnd); err != nil {
+	if st, err := f.Stat(); err == nil && st.Size() > most {
+		if _, err := f.Seek(-most, io.SeekEnd); err != nil {
 			return ""
 		}
 	}
-	data, err := io.ReadAll(io.LimitReader(f, tailBytes))
+	data, err := io.ReadAll(io.LimitReader(f, most))
 	if err != nil {
 		return ""
 	}

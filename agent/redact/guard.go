@@ -165,6 +165,7 @@ func (m masking) process(p flink.Process, onHost bool) flink.Process {
 			*text = m.text(*text)
 		}
 	}
+	p.FatalTask = m.cause(p.FatalTask)
 	return p
 }
 

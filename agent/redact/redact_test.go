@@ -43,7 +43,7 @@ var withSecrets = flink.Order{UID: "a", Spec: flink.Spec{
 func failing() flink.Observed {
 	text := "java.lang.OutOfMemoryError: Java heap space at " + planted
 	cause := &flink.Cause{Class: "java.lang.OutOfMemoryError", Message: text, Network: text, Outer: text, Task: text}
-	process := flink.Process{Reason: "exited with code 1: " + text, Waiting: "container flink keeps crashing: it exited with code 1 (Other): " + text}
+	process := flink.Process{FatalTask: &flink.Cause{Message: text}, Reason: "exited with code 1: " + text, Waiting: "container flink keeps crashing: it exited with code 1 (Other): " + text}
 	return flink.Observed{Newest: &flink.NewestCheckpoint{Err: "http 500: " + text}, Runs: []flink.RunObserved{{
 		Run: flink.Run{UID: "a", Term: 1, Run: 1}, JobManager: process, TaskManagers: []flink.Process{process},
 		REST: flink.REST{

@@ -81,7 +81,8 @@ logger.netty.level = OFF
 // ends of goes to its termination message as well: the causes without their
 // frames, since a node keeps 4 KiB, and the end of the console's text is about how
 // the process went down. It is appended to: class loaders of plugins have loggers
-// of their own, and one that begins during the shutdown must not empty it.
+// of their own, and one that begins during the shutdown must not empty it. The
+// thread names the task that has ended a TaskManager, see failure.OfFatalTask.
 const log4jConsole = `# Written by the agent for this run.
 monitorInterval = 30
 rootLogger.level = INFO
@@ -94,7 +95,7 @@ appender.last.name = last
 appender.last.type = File
 appender.last.fileName = /dev/termination-log
 appender.last.layout.type = PatternLayout
-appender.last.layout.pattern = %m%n%xEx{full}{filters(java.,javax.,jdk.,sun.,com.,org.)}
+appender.last.layout.pattern = %m%n%xEx{full}{filters(java.,javax.,jdk.,sun.,com.,org.)}... in thread %.1000t%n
 logger.entrypoint.name = org.apache.flink.runtime.entrypoint.ClusterEntrypoint
 logger.entrypoint.level = INFO
 logger.entrypoint.appenderRef.last.ref = last

@@ -30,7 +30,7 @@ var boilerplate = []string{
 
 // OfJob is the cause in the stack text of a job's failure. task is the one that failed, if that is known.
 func OfJob(stack, task string) flink.Cause {
-	chain, record := withoutRecord(Parse(stack))
+	chain, record := withoutRecord(stack)
 	c := Innermost(chain)
 	c.Record = record
 	for _, l := range chain {
@@ -38,7 +38,7 @@ func OfJob(stack, task string) flink.Cause {
 			task, _, _ = strings.Cut(m[1], " -> ")
 		}
 	}
-	c.Task = OneLine(subtask.ReplaceAllString(task, ""))
+	c.Task = OneLine(narrowTask(subtask.ReplaceAllString(task, ""), stack, record))
 	c.Outer = clip(login.ReplaceAllString(outer(chain), "$1$2…"), maxContext)
 	return c
 }
@@ -90,7 +90,9 @@ func QuoteOf(c flink.Cause, where Where) flink.Quote {
 
 // placeOf is the table or else the task that failed; empty: neither is known.
 func placeOf(c flink.Cause) string {
-	if tables := tablesOf(c); tables != "" {
+	if tables := tablesOf(c); strings.Contains(tables, ", ") {
+		return "one of the tables " + tables
+	} else if tables != "" {
 		return "table " + tables
 	}
 	if c.Task != "" && c.By == flink.ByJob {
@@ -104,5 +106,5 @@ func tablesOf(c flink.Cause) string {
 	for _, m := range table.FindAllStringSubmatch(c.Task, -1) {
 		tables = append(tables, m[1]+m[2]+m[3])
 	}
-	return clip(strings.Join(slices.Compact(tables), " or "), maxContext)
+	return clip(strings.Join(slices.Compact(tables), ", "), maxContext)
 }

@@ -12,7 +12,7 @@ func TestContextNamesTheTableAndTheOuterMessage(t *testing.T) {
 	for _, c := range []struct{ links, task, want string }{
 		{"a.B: no", "", ""},
 		{"a.B: no\n\tat org.apache.flink.streaming.api.X.y(X.java:1)", "count -> Sink: print (2/2) - execution #1", `in task "count -> Sink: print": `},
-		{"a.B: no", "Source: src[1] -> Calc[2] -> dst[3]: Writer -> dst[3]: Committer (1/1)", "at table src or dst: "},
+		{"a.B: no", "Source: src[1] -> Calc[2] -> dst[3]: Writer -> dst[3]: Committer (1/1)", "at one of the tables src, dst: "},
 		{"a.JobException: Recovery is suppressed by X < a.B: Failed to deserialize record < c.D: no", "", "Failed to deserialize record: "},
 		{"java.lang.RuntimeException: c.D: no < c.D: no", "", ""},
 		{source + "c.D: no", "", "Failed to deserialize consumer record: "},
@@ -36,7 +36,7 @@ func TestRecordedFailuresWithKafka(t *testing.T) {
 		{"missing-topic", "service-no-topic", "at table src: Failed to get metadata for topics [in]: ", nil},
 		{"no-broker", failure.KafkaUnreachable, "at table src: Failed to get metadata for topics [in]: ", nil},
 		{"not-json", "record-unreadable", "at table src: Failed to deserialize JSON 'no JSON': ", []string{src}},
-		{"not-json", "record-unreadable", "at table src or rates: Failed to deserialize JSON 'no JSON': ", nil},
+		{"not-json", "record-unreadable", "at one of the tables src, rates: Failed to deserialize JSON 'no JSON': ", nil},
 		{"taskmanager-ends", "taskmanager-lost", "", []string{src}},
 	} {
 		stack, err := os.ReadFile("testdata/kafka/" + c.file + ".txt")

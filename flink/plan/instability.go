@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,7 @@ type Instability struct {
 	Stalled  bool          `json:",omitzero"` // it has lasted longer than a minute
 	Steady   bool          `json:",omitzero"` // the job has recovered from the newest
 	Suspects Suspects      `json:",omitzero"`
+	OnlyLost bool          `json:",omitzero"` // of the newest, no more is known than that a TaskManager is gone
 }
 
 func (f Instability) lasts() bool { return f.Count > 0 && !f.Steady }
@@ -60,13 +62,33 @@ func (f Instability) with(c flink.Cause, now time.Time) Instability {
 	if !ofProcess(c) || ofProcess(f.Cause) {
 		f.Cause = f.located(c)
 	}
-	if f.Steady || !same && c.Record.Place == "" {
+	if f.Steady || !same && !c.Record.IsProven() {
 		f.Suspects = Suspects{}
 	}
 	f.Suspects = f.Suspects.after(c.Record)
+	f.OnlyLost = ofProcess(c)
 	f = f.down(now)
 	f.Count, f.Last, f.Steady = f.Count+1, now, false
 	f.Stalled = f.Stalled || f.proof() > 0 && now.Sub(f.Since) > waitingLong || f.verdict().ID == failure.KafkaUnreachable
+	return f
+}
+
+// withFatalTask names the failure of a task that has ended a lost TaskManager. In a shared Flink, that may be another job's.
+func (f Instability) withFatalTask(s flink.RunObserved) Instability {
+	isAlone := s.Shared == nil || len(s.Shared.Jobs) == 0
+	for _, t := range slices.Backward(s.TaskManagers) {
+		c := t.FatalTask
+		if !f.OnlyLost || c == nil || f.Last.Sub(c.At).Abs() > sameLoss {
+			continue
+		}
+		isItsTask := func(v flink.Vertex) bool { return failure.OneLine(v.Name) == c.Task }
+		if isAlone || s.REST.Job != nil && slices.ContainsFunc(s.REST.Job.Vertices, isItsTask) {
+			f.Cause = *c
+			f.Cause.Task = failure.SinksIn(c.Task)
+			f.OnlyLost = false
+			f.Suspects = Suspects{}
+		}
+	}
 	return f
 }
 
@@ -128,7 +150,7 @@ func (p *ledger) noteInstability(c *RunRecord, j *flink.JobObserved) {
 			p.failed(*j.Cause)
 		}
 	}
-	*f = f.withEviction(p.look(c).TaskManagers)
+	*f = f.withEviction(p.look(c).TaskManagers).withFatalTask(p.look(c))
 	if runs && p.withoutBroker(c) {
 		if runs = false; !f.lasts() || f.verdict().ID != failure.KafkaUnreachable {
 			p.failed(flink.Cause{Message: failure.NoBroker, Task: j.WithoutBroker, By: flink.ByJob})

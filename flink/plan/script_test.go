@@ -174,6 +174,17 @@ var verbs = map[string]func(s *script, rest string) error{
 			s.w.failTriggers(r, "a task failed")
 		})
 	},
+	"fatal": func(s *script, rest string) error { // a task fails, and ends its TaskManager
+		return s.withJob(func(s *script, r *run) {
+			fatal := cause(rest)
+			fatal.Task = "Source: people[1] -> Sink: db[2]"
+			fatal.At = s.w.now
+			r.tms[len(r.tms)-1].fatal = fatal
+			s.w.killTM(r)
+			r.job.cause = &flink.Cause{Message: "The TaskExecutor is shutting down.", At: s.w.now}
+		})
+	},
+	"unsaved": func(s *script, rest string) error { s.w.unsaved = rest; return nil },
 	"finish":  func(s *script, _ string) error { return s.withJob((*script).finishJob) },
 	"restart": (*script).restart,
 	"kubernetes": func(s *script, rest string) error {
@@ -596,11 +607,13 @@ func (s *script) failJob(rest string) error {
 
 // cause reads "class: message".
 func cause(text string) *flink.Cause {
+	text, record, _ := strings.Cut(text, " @") // its place, and what has proven it
+	place, by, _ := strings.Cut(record, " ")
 	class, msg, ok := strings.Cut(text, ": ")
 	if !ok {
 		return &flink.Cause{Message: text}
 	}
-	return &flink.Cause{Class: class, Message: msg}
+	return &flink.Cause{Class: class, Message: msg, Record: flink.FailedRecord{Place: place, By: by}}
 }
 
 // setFault says what goes wrong next, or stops going wrong with "off".

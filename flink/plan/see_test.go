@@ -199,6 +199,9 @@ func (w *world) seeJob(r *run, j *job) *flink.JobObserved {
 	o.Vertices = w.graph(r.launch.Spec, o.StateTold)
 	o.CheckpointFailure, o.RowsInFlight = w.fault.incomplete, w.disk[j.latest.Path].inFlight
 	o.Fence.On = w.fault.stopSaved || !r.savedAs.IsZero()
+	if w.unsaved != "" {
+		o.Sources = &flink.SourcesObserved{Watching: true, Unsaved: []string{w.unsaved}}
+	}
 	if w.fault.noProof {
 		o.Restored = nil
 	}
@@ -231,7 +234,7 @@ func (p *process) see(id string) flink.Process {
 	case p == nil:
 		return flink.Process{}
 	case p.dead:
-		return flink.Process{State: flink.ProcessExited, ID: id, StartedAt: p.start, ExitCode: p.code, Reason: p.words}
+		return flink.Process{State: flink.ProcessExited, ID: id, StartedAt: p.start, ExitCode: p.code, Reason: p.words, FatalTask: p.fatal}
 	}
 	return flink.Process{State: flink.ProcessRunning, ID: id, StartedAt: p.start}
 }

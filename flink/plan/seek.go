@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/diagnose"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/internal/blame"
 )
 
 // A seek changes the job's state only in the run that starts with it. So it is open until that run has saved.
@@ -31,7 +31,7 @@ func (p *facts) seeks(c *RunRecord) bool {
 // seeksPastFailure reports whether a seek replaces a run that gets no further than a record, and so completes no savepoint.
 func (p *facts) seeksPastFailure(c *RunRecord) bool {
 	f := p.m.Instability
-	isStuck := f.lasts() && f.Suspects.Proven.Place != ""
+	isStuck := f.lasts() && (f.Suspects.Proven.IsProven() || f.Count >= lossesInLoop && f.isOfTheProgram())
 	return isStuck && p.open().Restart.Kind == flink.IntentSeek && !p.loses(c)
 }
 
@@ -86,7 +86,7 @@ type Suspects struct {
 
 func (s Suspects) after(record flink.FailedRecord) Suspects {
 	switch {
-	case record.Place == "":
+	case !record.IsProven():
 	case slices.Contains(s.Places[:], record.Place):
 		s.Proven = record
 	default:
@@ -96,9 +96,6 @@ func (s Suspects) after(record flink.FailedRecord) Suspects {
 	}
 	return s
 }
-
-// failuresForRange is the count from which a failure in a source's task would have named its record.
-const failuresForRange = 3
 
 // maxRanges is the number of partitions that an explanation names.
 const maxRanges = 8
@@ -117,43 +114,21 @@ func (p *ledger) noteUnsaved(a *flink.SourcesObserved) {
 	}
 }
 
+// isOfTheProgram reports whether a record can be the cause of the failures.
+func (f Instability) isOfTheProgram() bool {
+	v := f.verdict()
+	return v.Kind != failure.Transient && !v.Outside() && !ofProcess(f.Cause)
+}
+
 // withRecord adds to the explanation of a job that keeps failing which records can be the cause.
 func (p *facts) withRecord(e flink.Explanation) flink.Explanation {
 	f := p.m.Instability
-	v := f.verdict()
-	isOfTheProgram := v.Kind != failure.Transient && !v.Outside() && !ofProcess(f.Cause)
-	if isTold := f.lasts() && e.Quote.Exception == f.Cause.Class; !isTold || !isOfTheProgram {
+	if isTold := f.lasts() && e.Quote.Exception == f.Cause.Class; !isTold || !f.isOfTheProgram() {
 		return e
 	}
-	record, parts := f.Suspects.Proven, strings.Split(f.Suspects.Proven.Place, ":")
-	switch {
-	case len(parts) == 3:
-		e.Why = failsAtRecord
-		e.Quote.Text = joinWords(e.Quote.Text, "\n", fmt.Sprintf(recordIs, parts[0], parts[1], parts[2])+p.linesOf(record))
-		e.Remedies = append([]flink.Remedy{{Kind: flink.RemedySkipRecord, Target: record.Place}}, e.Remedies...)
-	case f.Count >= failuresForRange && f.Suspects == Suspects{} && p.m.Sources.Unsaved != "":
-		e.Why = joinWords(e.Why, ". ", noRecordProven)
-		e.Quote.Text = joinWords(e.Quote.Text, "\n", rangeIs+p.m.Sources.Unsaved)
-	}
-	return e
+	return blame.Explain(e, blame.Facts{
+		SQL: p.m.Current.Spec.SQL, Cause: f.Cause, Failures: f.Count, Proven: f.Suspects.Proven, Unsaved: p.m.Sources.Unsaved,
+	})
 }
 
-// linesOf names the statements that fail, or else the table whose format does.
-func (p *facts) linesOf(record flink.FailedRecord) string {
-	if record.Lines != "" {
-		return "; spec.sql, line " + strings.ReplaceAll(record.Lines, ",", " or ")
-	}
-	source, _, _ := strings.Cut(p.m.Instability.Cause.Task, " -> ")
-	if at := diagnose.AtSource(flink.Finding{}, p.m.Current.Spec.SQL, source); at.Line > 0 {
-		return fmt.Sprintf("; spec.sql, table %s in line %d", at.Table, at.Line)
-	}
-	return ""
-}
-
-const (
-	seekHasEnded   = "The seek of request %s has ended with that, and is not done"
-	failsAtRecord  = "The job fails at the same record each time, and its state is whole"
-	recordIs       = "The record: topic %s, partition %s, offset %s"
-	noRecordProven = "No single record is proven to be the cause, since the failure is not where the job reads Kafka"
-	rangeIs        = "Records after the newest snapshot: "
-)
+const seekHasEnded = "The seek of request %s has ended with that, and is not done"

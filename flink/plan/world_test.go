@@ -25,6 +25,8 @@ const (
 // world is one job, the place where its runs live, and a Flink in which they
 // run: a model, advanced by asking it for a later time.
 type world struct {
+	unsaved string // the records after the newest snapshot
+
 	suffix   string // of each text that others say of the job
 	statuses []flink.Status
 
@@ -140,6 +142,7 @@ type process struct {
 	up    bool // in Kubernetes: it led once
 	code  int
 	words string // last ones
+	fatal *flink.Cause
 }
 
 type run struct {

@@ -82,7 +82,7 @@ var forms = map[flink.RemedyKind]Form{
 	flink.RemedyAcknowledge: {Title: "Accept the gap", Command: "acknowledge JOB", Action: "acknowledge", Confirm: true, Warning: "The skipped rows stay missing."},
 	flink.RemedySkipRecord: {
 		Title: "Skip that record", Command: "seek JOB --skip TARGET", Confirm: true,
-		Warning: "All results of the job lack that one record. The records around it count, and the state stays.",
+		Warning: "Results lack that one record, unless another source of the job reads it too. The records around it count, and the state stays.",
 	},
 	flink.RemedySetSecret: {
 		Title: "Save a new password as a secret", Command: "secret set TARGET",

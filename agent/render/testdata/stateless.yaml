@@ -101,7 +101,7 @@ data:
     appender.last.type = File
     appender.last.fileName = /dev/termination-log
     appender.last.layout.type = PatternLayout
-    appender.last.layout.pattern = %m%n%xEx{full}{filters(java.,javax.,jdk.,sun.,com.,org.)}
+    appender.last.layout.pattern = %m%n%xEx{full}{filters(java.,javax.,jdk.,sun.,com.,org.)}... in thread %.1000t%n
     logger.entrypoint.name = org.apache.flink.runtime.entrypoint.ClusterEntrypoint
     logger.entrypoint.level = INFO
     logger.entrypoint.appenderRef.last.ref = last

@@ -41,6 +41,7 @@ class ConnectorTableTest {
             List.of("Where does a sink commit?", "identifyOutput"),
             List.of("What does it use alone?", "findTransactions"),
             List.of("What does a failover repeat?", "judgeFailover"),
+            List.of("Does a failure prove its row?", "provesRow"),
             List.of("What stays after a start from an older or empty state?", "judgeOlderStart"));
 
     /** Both halves of each connector. */

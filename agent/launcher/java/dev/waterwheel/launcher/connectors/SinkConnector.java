@@ -10,8 +10,8 @@ import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
 
 /**
- * The questions about a sink that commits. Its node is the writer, or the last operator that {@link #isPartOfTable}. Empty and false
- * both mean "not known".
+ * The questions about a sink. The node of one that commits is the writer, or the last operator that {@link #isPartOfTable}. Empty
+ * and false both mean "not known".
  */
 public interface SinkConnector extends Connector {
     /** Which data is this? */
@@ -36,6 +36,14 @@ public interface SinkConnector extends Connector {
 
     /** Does it commit rightly after a start from an older state? The connector wraps its committers in the graph for that. */
     default void guardCommits(StreamGraph graph, Configuration config, String checkpoints, ClassLoader classes) {}
+
+    /**
+     * Does a failure prove the row that the sink was just given? Takes the calls from its operator down to the failure. A sink that
+     * sends in batches or in the background also fails for earlier rows.
+     */
+    default boolean provesRow(List<StackTraceElement> calls) {
+        return false;
+    }
 
     /** Does its operator repeat the last commit if it gets another id? */
     default boolean commitsById(Object operator) {

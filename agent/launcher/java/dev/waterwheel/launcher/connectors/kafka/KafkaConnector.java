@@ -134,6 +134,14 @@ public final class KafkaConnector implements SourceConnector, SinkConnector {
         KafkaSinks.wrap(graph, config, checkpoints);
     }
 
+    /** Only the row's encoding does, without a buffer before it. Kafka's answer to a row comes with a later one. */
+    @Override
+    public boolean provesRow(List<StackTraceElement> calls) {
+        return calls.size() > 2
+                && calls.get(1).getClassName().equals(PACKAGE + "sink.KafkaWriter")
+                && calls.get(2).getMethodName().equals("serialize");
+    }
+
     @Override
     public void exportCommits(org.apache.flink.core.fs.Path snapshot, org.apache.flink.core.fs.Path copy)
             throws IOException {

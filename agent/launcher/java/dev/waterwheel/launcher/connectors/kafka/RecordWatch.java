@@ -8,6 +8,7 @@ import static dev.waterwheel.internals.KafkaMembers.RECORD_TOPIC;
 
 import dev.waterwheel.internals.Fields;
 import dev.waterwheel.launcher.RecordFailed;
+import dev.waterwheel.launcher.connectors.RecordSteps;
 import dev.waterwheel.launcher.connectors.SourceNames;
 import dev.waterwheel.launcher.jars.Jars;
 import java.io.Serializable;
@@ -15,28 +16,18 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import org.apache.flink.configuration.Configuration;
-import org.apache.flink.configuration.ConfigurationUtils;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.streaming.api.graph.StreamNode;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stands before the deserializer of a Kafka source, which also calls each operator up to the first shuffle. It names the record at
- * which they fail. The first attempt of a task gets the bare deserializer.
+ * Stands before the deserializer of a Kafka source, which also calls each operator up to the first shuffle. It names the record
+ * that is proven to fail. The first attempt of a task gets the bare deserializer.
  */
 final class RecordWatch implements InvocationHandler, Serializable {
     private static final long serialVersionUID = 1;
-
-    /** The runner of SQL gives the lines of the statements that each generated class belongs to, below this key. */
-    private static final String LINES_OF_CODE = "waterwheel.lines-of-code.";
 
     @SuppressWarnings("serial") // each deserializer is serializable
     private final Object format;
@@ -44,7 +35,7 @@ final class RecordWatch implements InvocationHandler, Serializable {
     /** See {@link SourceNames#prefixOf}. */
     private final String prefix;
 
-    private final Map<String, String> linesOfCode;
+    private final RecordSteps steps;
     private final boolean restartsTasks;
 
     /** Java calls this on a proxy that it has read. */
@@ -52,18 +43,17 @@ final class RecordWatch implements InvocationHandler, Serializable {
         Object readResolve();
     }
 
-    private RecordWatch(Object format, String prefix, Map<String, String> linesOfCode, boolean restartsTasks) {
+    private RecordWatch(Object format, String prefix, RecordSteps steps, boolean restartsTasks) {
         this.format = format;
         this.prefix = prefix;
-        this.linesOfCode = linesOfCode;
+        this.steps = steps;
         this.restartsTasks = restartsTasks;
     }
 
     static void attach(StreamGraph graph, Configuration config, ClassLoader classes) {
-        Map<String, String> linesOfCode =
-                ConfigurationUtils.getPrefixedKeyValuePairs(LINES_OF_CODE, graph.getJobConfiguration());
         boolean restartsTasks = !config.getString("restart-strategy.type", "").matches("(?i)none|off|disable");
         try {
+            RecordSteps steps = new RecordSteps(graph);
             for (StreamNode node : graph.getStreamNodes()) {
                 List<Object> found = node.getInEdges().isEmpty()
                         ? Fields.find(node.getOperatorFactory(), KafkaConnector::isSource)
@@ -72,7 +62,7 @@ final class RecordWatch implements InvocationHandler, Serializable {
                     Object kafka = found.get(0);
                     Jars.addLauncher(config);
                     RecordWatch watch = new RecordWatch(
-                            RECORD_FORMAT.get(kafka), SourceNames.prefixOf(graph, node), linesOfCode, restartsTasks);
+                            RECORD_FORMAT.get(kafka), SourceNames.prefixOf(graph, node), steps, restartsTasks);
                     Class<?>[] types = {DESERIALIZE.ownerIn(classes), Resolving.class};
                     RECORD_FORMAT.set(kafka, Proxy.newProxyInstance(classes, types, watch));
                 }
@@ -93,28 +83,20 @@ final class RecordWatch implements InvocationHandler, Serializable {
             return method.invoke(format, args);
         } catch (InvocationTargetException e) {
             Throwable cause = e.getCause();
-            throw readsARecord && cause instanceof Exception
-                    ? new RecordFailed(placeOf(args[0]), linesOf(cause), cause)
-                    : cause;
+            throw readsARecord && cause instanceof Exception ? blame(args[0], cause) : cause;
         }
+    }
+
+    /** Returns the failure as it is, unless it is proven to be about the record. */
+    private Throwable blame(Object record, Throwable failure) {
+        return steps.prove(failure, RecordWatch.class)
+                .<Throwable>map(
+                        proof -> new RecordFailed(placeOf(record), steps.findLines(failure), proof.toString(), failure))
+                .orElse(failure);
     }
 
     private String placeOf(Object record) {
         return prefix + RECORD_TOPIC.call(record) + ":" + RECORD_PARTITION.call(record) + ":"
                 + RECORD_OFFSET.call(record);
-    }
-
-    /** Of the innermost generated code that has failed. */
-    private String linesOf(Throwable failure) {
-        String lines = "";
-        Set<Throwable> seen = Collections.newSetFromMap(new IdentityHashMap<>());
-        for (Throwable cause = failure; cause != null && seen.add(cause); cause = cause.getCause()) {
-            lines = Arrays.stream(cause.getStackTrace())
-                    .map(frame -> linesOfCode.get(frame.getClassName()))
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(lines);
-        }
-        return lines;
     }
 }

@@ -81,6 +81,8 @@ final class TopicSource extends AskedSource {
     /** By topic, as last seen. Two sources can read one topic, and each has to notice a new id. */
     private final Map<String, String> ids = new ConcurrentHashMap<>();
 
+    private final Map<String, Integer> partitionCounts = new ConcurrentHashMap<>();
+
     /** The topics whose id Kafka has not told since their offsets were restored, each with the number of that checkpoint. */
     private final Map<String, Long> uncompared = new ConcurrentHashMap<>();
 
@@ -156,11 +158,11 @@ final class TopicSource extends AskedSource {
                     long next = notes.nextRecord(keyOf(topic.getKey()), part, at);
                     gap.count(next, first.get(part), end.get(part), producers.getOrDefault(part, Producers.NOT_KNOWN));
                     if (at < end.get(part)) {
-                        unsaved.add("topic " + topic.getKey() + ", partition " + part + ", offsets " + at + " to "
-                                + (end.get(part) - 1));
+                        unsaved.add(nameRange(topic.getKey(), part, at, end.get(part)));
                     }
                 }
             }
+            unsaved.addAll(listUnread(admin, positions, classes));
             tell("unsaved", unsaved);
             if (created.isEmpty()) {
                 tellOf(gap);
@@ -199,6 +201,28 @@ final class TopicSource extends AskedSource {
         } finally {
             CLOSE_ADMIN.call(admin, Duration.ZERO);
         }
+    }
+
+    /** The ranges of the partitions without a saved position. A job can fail at the first records that it ever reads. */
+    private List<String> listUnread(Object admin, Map<String, Map<Integer, Long>> positions, ClassLoader classes)
+            throws Exception {
+        List<String> ranges = new ArrayList<>();
+        for (Map.Entry<String, Integer> topic : new TreeMap<>(partitionCounts).entrySet()) {
+            Set<Integer> unread = IntStream.range(0, topic.getValue()).boxed().collect(Collectors.toSet());
+            unread.removeAll(positions.getOrDefault(topic.getKey(), Map.of()).keySet());
+            if (!unread.isEmpty()) {
+                Map<Integer, Long> first = offsets(admin, topic.getKey(), unread, EARLIEST, classes);
+                Map<Integer, Long> end = offsets(admin, topic.getKey(), unread, LATEST, classes);
+                unread.stream()
+                        .filter(part -> first.get(part) < end.get(part))
+                        .forEach(part -> ranges.add(nameRange(topic.getKey(), part, first.get(part), end.get(part))));
+            }
+        }
+        return ranges;
+    }
+
+    private static String nameRange(String topic, int partition, long from, long end) {
+        return "topic " + topic + ", partition " + partition + ", offsets " + from + " to " + (end - 1);
     }
 
     private void tellOf(Gap gap) {
@@ -258,6 +282,7 @@ final class TopicSource extends AskedSource {
             for (Object described : await(ALL_TOPICS.call(DESCRIBE_TOPICS.call(admin, new ArrayList<>(topics))))
                     .values()) {
                 String topic = TOPIC_NAME.call(described);
+                partitionCounts.put(topic, PARTITIONS.<List<?>>call(described).size());
                 String id = Objects.toString(TOPIC_ID.<Object>call(described), NO_ID);
                 if (id.equals(NO_ID)) {
                     isKnown = false;
