@@ -77,8 +77,8 @@ func verdictOn(s flink.Spec, accepted string) *flink.StateVerdict {
 		v.ReplayNotes = []string{"It is exact", replayNotes}
 	}
 	changed.Ways = append(changed.Ways,
-		flink.WayVerdict{State: flink.StateEmpty, Effect: "with empty, it starts empty"},
-		flink.WayVerdict{State: flink.StateKeep, Effect: "with keep, it continues from its state, and results can be wrong"})
+		flink.WayVerdict{State: flink.StateEmpty, Effect: "you can let it start empty"},
+		flink.WayVerdict{State: flink.StateKeep, Effect: "you can keep its state anyway, and results can be wrong"})
 	if accepted != "" {
 		outcomes := map[string]flink.StateOutcome{
 			flink.StateReplay: flink.OutcomeReplays, flink.StateEmpty: flink.OutcomeLosesState, flink.StateKeep: flink.OutcomeNotKnown,

@@ -15,7 +15,7 @@ var refusedChanges = map[string]func(*scenario){
 	"it is undone": func(s *scenario) {
 		s.deploy(sim.OtherMeaning)
 		s.offers("rollback", "empty", "keep")
-		s.says("count: cannot keep its state\n    Change: its filter differs\n    Ways:   with empty, it starts empty\n")
+		s.says("count: cannot keep its state\n    Change: its filter differs\n    Ways:   you can let it start empty\n")
 		s.succeeds("rollback clicks --wait")
 		s.runsClass(sim.Works)
 	},

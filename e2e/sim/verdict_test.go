@@ -25,6 +25,7 @@ func (s *scenario) showsVerdict() {
 	for _, command := range []string{"why clicks", "describe job clicks"} {
 		out, _ := s.run("%s", command)
 		s.listsVerdict(command, out)
+		s.printed(command, out, "One other statement keeps its state.\n")
 	}
 	out, code := s.withFile("diff --check -f -", jobName, s.spec())
 	if s.listsVerdict("diff --check", out); code != 2 {

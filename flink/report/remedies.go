@@ -199,11 +199,30 @@ func (f *Facts) Points(a Advice) []string {
 	}
 	points := s.RefusedChange.Points(a.Change.State, s.Verdict)
 	if a.Change.State == flink.StateEmpty && len(s.Fence.Outputs) > 0 {
-		for _, sentence := range DescribeSetback(EmptyOperators, s.Fence.Outputs) {
+		for _, sentence := range DescribeSetback(EmptyOperators, selectEmptied(s.Fence.Outputs, s.Verdict)) {
 			points = append(points, strings.TrimSuffix(sentence, "."))
 		}
 	}
 	return points
+}
+
+// selectEmptied returns the outputs whose statements start empty with flink.StateEmpty, or all if the verdict does not tell which.
+func selectEmptied(outputs []flink.Output, v *flink.StateVerdict) []flink.Output {
+	var emptied []flink.Output
+	for _, part := range v.Parts {
+		if part.Removed || !slices.ContainsFunc(part.Ways, func(w flink.WayVerdict) bool { return w.State == flink.StateEmpty }) {
+			continue
+		}
+		i := slices.IndexFunc(outputs, func(o flink.Output) bool { return o.Name == part.Name })
+		if isOperator := len(part.Lines) == 0; isOperator || i < 0 {
+			return outputs
+		}
+		emptied = append(emptied, outputs[i])
+	}
+	if len(emptied) == 0 || v.Omitted > 0 {
+		return outputs
+	}
+	return emptied
 }
 
 func (f Form) infinitive() string { return strings.ToLower(f.Title[:1]) + f.Title[1:] }

@@ -55,15 +55,19 @@ func layOutStatusVerdict(s *flinkv1.JobStatus) []string {
 		return nil
 	}
 	all := len(v.Parts)
+	noun := "operator"
+	if len(v.Parts[0].Lines) > 0 {
+		noun = "statement"
+	}
 	v.Parts = slices.DeleteFunc(v.Parts, func(p flink.PartVerdict) bool {
 		return p.Outcome == flink.OutcomeKeepsState && p.Results != flink.ResultsFromNowOn && len(p.Effects)+len(p.Ways) == 0
 	})
 	lines := layOutVerdict(v)
 	switch others := all - len(v.Parts); {
 	case others == 1:
-		lines = append(lines, "One other part of the job keeps its state.")
+		lines = append(lines, fmt.Sprintf("One other %s keeps its state.", noun))
 	case others > 1:
-		lines = append(lines, fmt.Sprintf("%d other parts of the job keep their state.", others))
+		lines = append(lines, fmt.Sprintf("%d other %ss keep their state.", others, noun))
 	}
 	return lines
 }

@@ -108,6 +108,7 @@ export function Outcome({ of }: { of: PreviewJobResponse }) {
       {of.forbidden && <Quote from="The owner's policy">{of.forbidden}</Quote>}
       {check && !check.done && <Notice tone="busy">The cluster starts Flink and checks this version…</Notice>}
       {check?.done && <CheckAnswer of={check} />}
+      {check?.refusedChange && <strong>Once the change is allowed</strong>}
       <Effects of={of.effects.filter((text) => !of.warnings.includes(text))} />
     </div>
   );

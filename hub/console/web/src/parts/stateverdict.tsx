@@ -61,13 +61,14 @@ export function StateList({ of, brief }: { of?: StateVerdict; brief?: boolean })
   if (!of?.parts.length) return null;
   const parts = of.parts.filter((part) => !brief || part.outcome !== "KeepsState" || hasDetails(part));
   const others = of.parts.length - parts.length;
+  const noun = of.parts[0]?.lines.length ? "statement" : "operator";
   return (
     <ul class="states" aria-label="What becomes of the state">
       {parts.map((part, i) => (
         <Part key={i} of={part} />
       ))}
-      {others === 1 && <li class="muted">One other part of the job keeps its state.</li>}
-      {others > 1 && <li class="muted">{others} other parts of the job keep their state.</li>}
+      {others === 1 && <li class="muted">One other {noun} keeps its state.</li>}
+      {others > 1 && <li class="muted">{`${others} other ${noun}s keep their state.`}</li>}
       {of.omitted > 0 && <li class="muted">and {of.omitted} more, for which there is no room here</li>}
       {of.notes.map((note) => (
         <li key={note} class="muted">

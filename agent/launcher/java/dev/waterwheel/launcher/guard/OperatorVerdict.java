@@ -65,20 +65,23 @@ public final class OperatorVerdict {
         if (!outcome.equals("Refused")) {
             return;
         }
-        String withEmpty = removed ? "its state is dropped" : "it starts empty";
-        String withKeep = "it continues from " + (guess.isEmpty() ? "its state" : guess);
+        String kept = guess.isEmpty() ? "its state" : guess;
         boolean canKeep = kind == Kind.DOUBTFUL && offered.contains(Consent.KEEP);
         if (accepted.isEmpty()) {
-            ways.add(Map.of("state", Consent.EMPTY, "effect", "with empty, " + withEmpty));
+            addWay(Consent.EMPTY, removed ? "you can drop its state" : "you can let it start empty");
             if (canKeep) {
-                ways.add(Map.of("state", Consent.KEEP, "effect", "with keep, " + withKeep));
+                addWay(Consent.KEEP, "you can let it continue from " + kept + ", and results can be wrong");
             }
         } else if (canKeep && accepted.equals(Consent.KEEP)) {
             outcome = "NotKnown";
-            effects.add("at your risk, " + withKeep);
+            effects.add("at your risk, it continues from " + kept);
         } else {
             outcome = "LosesState";
-            effects.add("as the spec allows, " + withEmpty);
+            effects.add("as the spec allows, " + (removed ? "its state is dropped" : "it starts empty"));
         }
+    }
+
+    private void addWay(String state, String effect) {
+        ways.add(Map.of("state", state, "effect", effect));
     }
 }

@@ -251,7 +251,7 @@ class PairingTest {
 
         assertEquals(List.of("KeepsState", "New", "Refused"), data.findValuesAsText("outcome"));
         assertTrue(guessed.get("name").asText().matches(SECOND + where), guessed.toString());
-        assertTrue(guessed.at("/ways/1/effect").asText().matches("with keep, .* the old " + FIRST + where));
+        assertTrue(guessed.at("/ways/1/effect").asText().matches("you can .* the old " + FIRST + where + ", .*"));
         Throwable[] ofStart =
                 assertThrows(StateRefused.class, asked::refuseUnlessAccepted).getSuppressed();
         assertEquals("the verdict: {\"verdict\":" + data + "}", ofStart[0].getMessage());

@@ -35,7 +35,7 @@ class StatementVerdictTest {
                 refused.at("/effects/0").asText());
         assertEquals(List.of("empty", "keep"), refused.findValuesAsText("state"));
         assertEquals(
-                "with empty, the aggregation starts empty",
+                "you can let the aggregation start empty",
                 refused.at("/ways/0/effect").asText());
     }
 
@@ -67,8 +67,7 @@ class StatementVerdictTest {
                 .at("/parts/1");
 
         assertTrue(removed.get("removed").asBoolean() && removed.get("lines").size() == 1, removed.toString());
-        assertEquals(
-                "with empty, its state is dropped", removed.at("/ways/0/effect").asText());
+        assertEquals("you can drop its state", removed.at("/ways/0/effect").asText());
     }
 
     @Test

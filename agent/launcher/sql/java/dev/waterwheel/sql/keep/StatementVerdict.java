@@ -103,29 +103,48 @@ public final class StatementVerdict {
             effects.add("it continues at your risk, as spec.stateChange allows");
         } else {
             outcome = "LosesState";
-            effects.add("as the spec allows, " + describeEmpty());
+            effects.add("as the spec allows, " + describeAllowedLoss());
         }
     }
 
     private void addConsents() {
-        boolean isRefused = outcome.equals("Refused");
-        if (isRefused || !report.findEmptied(table).isEmpty()) {
-            addWay(Consent.EMPTY, "with empty, " + describeEmpty());
+        Set<String> emptied = findEmptied();
+        if (!outcome.equals("Refused")) {
+            if (!emptied.isEmpty()) {
+                addWay(Consent.EMPTY, "if you let other statements start empty, " + sayStartEmpty(emptied) + " too");
+            }
+            return;
         }
-        if (isRefused && verdict.keepable && !removed) {
-            addWay(Consent.KEEP, "with keep, it continues from its state, and results can be wrong");
+        if (removed) {
+            addWay(Consent.EMPTY, "you can drop its state");
+            return;
+        }
+        addWay(
+                Consent.EMPTY,
+                emptied.isEmpty()
+                        ? "you can let it continue (state: empty), and earlier rows stay as they were written"
+                        : "you can let " + String.join(" and ", emptied) + " start empty");
+        if (verdict.keepable) {
+            addWay(Consent.KEEP, "you can keep its state anyway, and results can be wrong");
         }
     }
 
-    private String describeEmpty() {
+    private String describeAllowedLoss() {
         if (removed) {
             return "its state is dropped";
         }
+        Set<String> emptied = findEmptied();
+        return emptied.isEmpty() ? "it continues, and earlier rows stay as they were written" : sayStartEmpty(emptied);
+    }
+
+    /** Returns the names of what is left of the statement, and has no state if the owner chooses {@link Consent#EMPTY}. */
+    private Set<String> findEmptied() {
         Set<String> emptied = report.findEmptied(table);
         verdict.matching.losses.stream()
-                .filter(loss -> loss.table.equals(table) && !verdict.matching.isRemoved(loss.operator, table))
+                .filter(loss ->
+                        !removed && loss.table.equals(table) && !verdict.matching.isRemoved(loss.operator, table))
                 .forEach(loss -> emptied.add(SqlWords.of(loss.operator.label)));
-        return emptied.isEmpty() ? "it continues, and earlier rows stay as they were written" : sayStartEmpty(emptied);
+        return emptied;
     }
 
     private static String sayStartEmpty(Set<String> names) {

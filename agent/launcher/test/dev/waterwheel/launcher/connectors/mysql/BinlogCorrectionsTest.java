@@ -95,7 +95,8 @@ class BinlogCorrectionsTest {
     void aRestoreAmidTheChangeOfAKeyGivesTheRestOnce(boolean chunks, boolean gtids) throws Exception {
         startStream(chunks, gtids, SMALL_BATCHES + ", 'debezium.heartbeat.interval.ms' = '50'");
         cancelAmidChangeOfKey();
-        for (int millis : List.of(0, 2000, 0)) { // the second run gets only heartbeats, and the third stops as it starts
+        for (int millis :
+                List.of(0, 2000, 0)) { // the second run gets only heartbeats, and the third stops as it starts
             job.start();
             awaitExact();
             Thread.sleep(millis);
