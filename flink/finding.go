@@ -107,6 +107,7 @@ const (
 	CauseNoMetrics     = "NoMetrics"     // some steps are not measured
 	CauseNoSample      = "NoSample"      // no step is measured
 	CauseNoLateCount   = "NoLateCount"   // the watermark of an operator that counts no late rows is in the future
+	CauseUncorrected   = "Uncorrected"   // the launcher cannot correct the classes of a source of change capture
 	CauseManyFindings  = "ManyFindings"  // the job has more findings than a status holds
 )
 

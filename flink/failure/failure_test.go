@@ -383,6 +383,7 @@ func TestATableThatItsSystemRefusesIsRefusedAtOnce(t *testing.T) {
 		"table src, option 'topic': Kafka has no topic inn. Create it, or correct the name": "table-refused",
 		"table accounts, option 'url': the database gives no answer at this new address":    "table-silent",
 		"two sources of this job, the tables a and b, have the same 'slot.name'":            "source-twice",
+		"the classes of mysql-cdc cannot be corrected, so a restore of \"orders\" could":    "source-uncorrected",
 		"catalog lake is not opened: Paimon would ignore its options s3.endpoint":           "catalog-refused",
 	} {
 		cause := failure.Telling(failure.Parse("java.lang.RuntimeException: x\nCaused by: dev.waterwheel.sql.StatementException: spec.sql: line 1, column 1: "+text), failure.AtStart)

@@ -171,6 +171,12 @@ var rows = withConnectors(slices.Concat(noLoginRows, podRows, jvmRows, pluginRow
 		Sentence: "two sources share a replication slot or a server id; give each source its own value, in a table of its own",
 	},
 	{
+		ID:       "source-uncorrected",
+		Texts:    []string{" cannot be corrected, so a restore of "},
+		Kind:     Permanent,
+		Sentence: "a source of change capture could lose changes; remove its connector from Flink's lib and from the job's jars, and add it to spec.connectors",
+	},
+	{
 		ID:       "table-silent",
 		Texts:    []string{"gives no answer at this new address"},
 		With:     []string{ofStatement},

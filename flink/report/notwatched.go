@@ -31,6 +31,9 @@ func blindSpotOf(f flink.Finding) blindSpot {
 		return blindSpot{"It is not known for how long a topic keeps its records", "Kafka does not tell the topic's settings. The source's login needs the right DescribeConfigs" + others}
 	case flink.CauseNoLook:
 		return blindSpot{"It is not known whether a source gets the changes of its tables", "its database gives no answer to the JobManager, which keeps asking" + others}
+	case flink.CauseUncorrected:
+		return blindSpot{"A restore can lose changes of a database unnoticed", "its connector cannot be corrected in Flink's lib, in a signed or relocated jar, or in another release. " +
+			"Remove it there, add it to spec.connectors, and compare the copy" + others}
 	case flink.CauseNewJobManager:
 		return blindSpot{sources, "its JobManager was replaced, and the new one does not ask the sources' systems. The next run asks again"}
 	case flink.CauseManySources:

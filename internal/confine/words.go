@@ -33,6 +33,7 @@ var (
 		flink.CauseNoAnswer, flink.CauseNoAccess, flink.CauseNoPosition, flink.CauseNoTopicID, flink.CauseNoRetention, flink.CauseNewJobManager,
 		flink.CauseManySources, flink.CauseNoMetrics, flink.CauseNoSample, flink.CauseNoLateCount, flink.CauseManyFindings, flink.CauseTotals,
 		flink.CauseSlotCreation, flink.CauseTableLock, flink.CauseInOnePiece, flink.CauseUnpublished, flink.CauseSnapshots, flink.CauseNoLook,
+		flink.CauseUncorrected,
 	}
 )
 

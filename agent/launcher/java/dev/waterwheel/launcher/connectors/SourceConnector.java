@@ -44,6 +44,11 @@ public interface SourceConnector extends Connector {
         return Optional.empty();
     }
 
+    /** Can a restore lose rows, since {@link #correctClasses} has not reached its classes? Takes the same objects, and names the connector. */
+    default Optional<String> findUncorrected(Object part) {
+        return Optional.empty();
+    }
+
     /** How far behind is it? The answer is the end of its input, a number that grows by one with each record that is written. */
     default Optional<Long> askEnd(AskedSource source, ClassLoader classes) throws Exception {
         return Optional.empty();

@@ -124,6 +124,9 @@ public final class SourceWatch {
                             source.tell("vertex", id);
                             source.tell("operator", node.getOperatorName());
                             input.watch(node).ifPresent(source::remember);
+                            source.tellUnknown(
+                                    Unknown.UNCORRECTED,
+                                    Uncorrected.findIn(node).isPresent());
                             all.put(node.getUserHash() == null ? id : node.getUserHash(), source);
                         });
             }

@@ -9,6 +9,7 @@ public enum Unknown {
     NO_ANSWER("NoAnswer"),
     NO_ACCESS("NoAccess"),
     NO_POSITION("NoPosition"),
+    UNCORRECTED("Uncorrected"),
     NO_TOPIC_ID("NoTopicID"),
     NO_RETENTION("NoRetention"),
     NO_LOOK("NoLook");

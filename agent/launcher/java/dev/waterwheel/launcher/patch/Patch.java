@@ -48,6 +48,10 @@ public final class Patch {
         return new Methods(this, type, name, methods);
     }
 
+    static String nameCopy(String ours) {
+        return COPIES + ours.substring(OURS.length());
+    }
+
     ClassNode read(String type) {
         return classes.computeIfAbsent(type, name -> {
             ClassNode node = new ClassNode();
@@ -77,7 +81,7 @@ public final class Patch {
                 if (needed.add(type)) {
                     open.add(type);
                 }
-                return COPIES + type.substring(OURS.length());
+                return nameCopy(type);
             }
         };
         Map<String, byte[]> written = new HashMap<>();

@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher.patch;
 
+import dev.waterwheel.internals.Classes;
 import dev.waterwheel.launcher.jars.Derived;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
@@ -39,6 +40,24 @@ public final class Patches implements AutoCloseable {
                 jars.put(path, jar);
             }
         }
+    }
+
+    /**
+     * Returns whether the class of an object links to the corrected form of a type, which calls some hooks. A correction has no effect on
+     * classes that Flink's own class path has too.
+     */
+    public static boolean isInForce(Object user, String type, Class<?> hooks) {
+        ClassLoader classes = user.getClass().getClassLoader();
+        String copy = Patch.nameCopy(hooks.getName().replace('.', '/'));
+        try {
+            return findLoader(type, classes) == findLoader(copy, classes);
+        } catch (ClassNotFoundException e) {
+            return false;
+        }
+    }
+
+    private static ClassLoader findLoader(String type, ClassLoader classes) throws ClassNotFoundException {
+        return Classes.named(type.replace('/', '.'), classes).getClassLoader();
     }
 
     public boolean has(String type) {

@@ -11,6 +11,7 @@ import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.JobInput;
 import dev.waterwheel.launcher.connectors.Seek;
 import dev.waterwheel.launcher.connectors.SourceWatch;
+import dev.waterwheel.launcher.connectors.Uncorrected;
 import dev.waterwheel.launcher.fence.FenceSetup;
 import dev.waterwheel.launcher.fence.NextJob;
 import dev.waterwheel.launcher.guard.KeyGroups;
@@ -36,6 +37,8 @@ import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
  * check passes the same steps. There a step writes nothing, and says what it would do or refuse.
  */
 public enum Step {
+    /** Refuses a new version without state if a source can lose changes. A job with state runs on, and SOURCES reports that. */
+    CORRECTIONS(Step::refuseUncorrected),
     /** Holds a new version back until the agent has granted what its sources use alone. */
     CLAIMS(Step::awaitClaims, Step::findClaims),
     /** Decides which operator takes which state. */
@@ -58,7 +61,7 @@ public enum Step {
     COMMITS(Step::watchCommits);
 
     /** These concern the state that the agent named, or need its answer. A later job of the program has neither. */
-    private static final Set<Step> OF_THE_RUNS_JOB = EnumSet.of(CLAIMS, GUARD, SEEK, FORMAT);
+    private static final Set<Step> OF_THE_RUNS_JOB = EnumSet.of(CORRECTIONS, CLAIMS, GUARD, SEEK, FORMAT);
 
     private interface Action {
         void run(Passage job) throws IOException;
@@ -106,6 +109,14 @@ public enum Step {
             return Cluster.unfenced == null;
         }
         return this != COMMITS || Fit.has(Feature.COMMIT_CHECK);
+    }
+
+    private static void refuseUncorrected(Passage job) throws Uncorrected {
+        boolean hasState = job.snapshot != null
+                || SavepointRestoreSettings.fromConfiguration(job.config).restoreSavepoint();
+        if (Claims.mustDiffer(job.config) && !hasState) {
+            Uncorrected.refuseAny(job.graph);
+        }
     }
 
     private static void findClaims(Passage job) throws IOException {

@@ -9,6 +9,7 @@ import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.ProgramFit;
 import dev.waterwheel.launcher.connectors.ClaimedTwice;
+import dev.waterwheel.launcher.connectors.Uncorrected;
 import dev.waterwheel.launcher.guard.StateGuard;
 import dev.waterwheel.launcher.guard.StateRefused;
 import dev.waterwheel.launcher.program.UserCode;
@@ -90,7 +91,13 @@ public class Submitter implements PipelineExecutorServiceLoader, PipelineExecuto
                 accepted.thenAccept(job -> FirstCheckpoints.start(cluster, id, interval));
             }
             return accepted;
-        } catch (StateRefused | DamagedSnapshot | OtherFormat | SeekRefused | ClaimsOpen | ClaimedTwice e) {
+        } catch (StateRefused
+                | DamagedSnapshot
+                | OtherFormat
+                | SeekRefused
+                | ClaimsOpen
+                | ClaimedTwice
+                | Uncorrected e) {
             refused.accept(e);
             throw e;
         }

@@ -80,6 +80,27 @@ class PatchesTest {
     }
 
     @Test
+    void aCorrectionIsNotInForceIfFlinkHasTheClassItself() throws Exception {
+        List<Path> classPath = new ArrayList<>();
+        try (Patches patches = new Patches(List.of(library))) {
+            patches.correct("no name", PatchesTest::sign);
+            classPath.addAll(patches.writeLibraries(library));
+        }
+        classPath.add(library);
+        assertTrue(isInForce(List.of(), classPath));
+        assertFalse(isInForce(List.of(library), classPath));
+        assertFalse(isInForce(List.of(), List.of(library)));
+    }
+
+    private static boolean isInForce(List<Path> ofFlink, List<Path> ofJob) throws Exception {
+        try (URLClassLoader flink = new URLClassLoader(Derived.urls(ofFlink).toArray(URL[]::new), null);
+                URLClassLoader job = new URLClassLoader(Derived.urls(ofJob).toArray(URL[]::new), flink)) {
+            return Patches.isInForce(
+                    job.loadClass("library.Greeter").getConstructor().newInstance(), GREETER, Hooks.class);
+        }
+    }
+
+    @Test
     void aCorrectionThatFitsInPartChangesNothing() throws IOException {
         try (Patches patches = new Patches(List.of(library))) {
             for (Code unfit :

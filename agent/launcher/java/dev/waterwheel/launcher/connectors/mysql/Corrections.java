@@ -15,7 +15,7 @@ final class Corrections {
     private static final String DEBEZIUM = "io/debezium/";
     private static final String DISPATCHER = DEBEZIUM + "pipeline/EventDispatcher";
     private static final String MYSQL = DEBEZIUM + "connector/mysql/";
-    private static final String OFFSET = MYSQL + "MySqlOffsetContext";
+    static final String OFFSET = MYSQL + "MySqlOffsetContext";
     private static final String STREAM = MYSQL + "MySqlStreamingChangeEventSource";
     private static final String CLIENT = "com/github/shyiko/mysql/binlog/BinaryLogClient";
 

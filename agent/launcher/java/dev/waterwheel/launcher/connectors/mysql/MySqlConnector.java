@@ -5,6 +5,7 @@ import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.WatchedJob;
 import dev.waterwheel.launcher.connectors.cdc.ChangeCapture;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
+import dev.waterwheel.launcher.connectors.mysql.hooks.Streaming;
 import dev.waterwheel.launcher.patch.Patches;
 import java.util.Optional;
 
@@ -17,6 +18,12 @@ public final class MySqlConnector extends ChangeCapture {
     @Override
     public void correctClasses(Patches classes) {
         Corrections.apply(classes);
+    }
+
+    @Override
+    public Optional<String> findUncorrected(Object part) {
+        boolean hasFault = LogSource.reads(part, "MySql") && !isCorrected(part, Corrections.OFFSET, Streaming.class);
+        return hasFault ? Optional.of("mysql-cdc") : Optional.empty();
     }
 
     @Override

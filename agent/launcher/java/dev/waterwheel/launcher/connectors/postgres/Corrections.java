@@ -20,7 +20,7 @@ import java.util.List;
 final class Corrections {
     private static final String DEBEZIUM = "io/debezium/";
     private static final String POSTGRES = DEBEZIUM + "connector/postgresql/";
-    private static final String OFFSET = POSTGRES + "PostgresOffsetContext";
+    static final String OFFSET = POSTGRES + "PostgresOffsetContext";
     private static final String STREAM = POSTGRES + "PostgresStreamingChangeEventSource";
     private static final String REPLICATION = POSTGRES + "connection/PostgresReplicationConnection";
     private static final String PGOUTPUT = POSTGRES + "connection/pgoutput/PgOutputMessageDecoder";
