@@ -3,6 +3,7 @@ package dev.waterwheel.launcher.connectors.mysql;
 import static dev.waterwheel.launcher.patch.Code.call;
 
 import dev.waterwheel.launcher.connectors.cdc.EngineCorrections;
+import dev.waterwheel.launcher.connectors.cdc.hooks.Connections;
 import dev.waterwheel.launcher.connectors.mysql.hooks.Chunks;
 import dev.waterwheel.launcher.connectors.mysql.hooks.Queues;
 import dev.waterwheel.launcher.connectors.mysql.hooks.Streaming;
@@ -34,6 +35,7 @@ final class Corrections {
         }
         classes.correct("the first read in chunks can lose a change", Corrections::correctChunks);
         classes.correct("a source stops late under a backlog", Corrections::correctEnd);
+        classes.correct("a restored job can leave connections", Corrections::prepareEnd);
         EngineCorrections.apply(classes);
     }
 
@@ -90,6 +92,11 @@ final class Corrections {
                         "$3.primaryKeyColumnNames()"));
         patch.in(CHUNK_READER, "createBackfillBinlogSplit")
                 .afterCall("getLowWatermark", call(Chunks.class, "chooseStart", "result"));
+    }
+
+    private static void prepareEnd(Patch patch) {
+        patch.in(DEBEZIUM + "jdbc/JdbcConnection", "<init>")
+                .atReturn(call(Connections.class, "prepareEnd", "this.statementCache"));
     }
 
     private static void correctEnd(Patch patch) {

@@ -47,10 +47,10 @@ class BinlogCorrectionsTest {
     /** A checkpoint can come after each record. */
     private static final String SMALL_BATCHES = ", 'debezium.max.batch.size' = '1'";
 
-    /** The server notices the end of a stream only when it next sends to it. */
+    /** The connections since the start of the test. The server notices the end of a stream only when it next sends to it. */
     private static final String OTHERS =
             "SELECT concat(command, ': ', coalesce(info, '')) FROM information_schema.processlist"
-                    + " WHERE user = 'root' AND id <> connection_id() AND command NOT LIKE 'Binlog Dump%'";
+                    + " WHERE user = 'root' AND id > connection_id() AND command NOT LIKE 'Binlog Dump%'";
 
     private static MiniCluster flink;
     private static Driver driver;
@@ -180,15 +180,13 @@ class BinlogCorrectionsTest {
         Duration stop = Duration.ofNanos(System.nanoTime() - began);
         assertTrue(stop.toSeconds() < 20, "The stop took " + stop);
         assertTrue(CopyJob.readCopy("orders").size() < 39_000, "The stop was not under a backlog");
-        List<String> left = new ArrayList<>();
-        await(left, () -> {
-            left.clear();
-            return !left.addAll(query(OTHERS));
-        });
+        awaitNoConnection();
 
         CopyJob.nanosForARow = 0;
         job.start();
         awaitExact();
+        job.cancel();
+        awaitNoConnection();
     }
 
     @ParameterizedTest
@@ -300,6 +298,14 @@ class BinlogCorrectionsTest {
         await(differences, () -> {
             job.checkpoint();
             return isExact(differences);
+        });
+    }
+
+    private void awaitNoConnection() throws Exception {
+        List<String> left = new ArrayList<>();
+        await(left, () -> {
+            left.clear();
+            return !left.addAll(query(OTHERS));
         });
     }
 

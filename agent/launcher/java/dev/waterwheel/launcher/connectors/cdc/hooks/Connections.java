@@ -33,6 +33,14 @@ public final class Connections {
                 .registerReleaseHookIfAbsent(Connections.class.getName(), () -> end(any -> true));
     }
 
+    /**
+     * The JobManager closes the classes of a job while its source still closes connections. After a restore that is their first use, so
+     * a missing class would leave them open. This loads what the end of a connection needs.
+     */
+    public static void prepareEnd(Map<?, ?> statements) {
+        statements.values().iterator();
+    }
+
     static void end(Predicate<Engine> isEnded) {
         for (AutoCloseable opened : take(isEnded)) {
             try {
