@@ -1,10 +1,13 @@
 package dev.waterwheel.launcher.connectors.cdc;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.waterwheel.internals.Classes;
 import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.Uncorrected;
 import dev.waterwheel.launcher.jars.Derived;
 import dev.waterwheel.launcher.patch.Patches;
 import java.net.URL;
@@ -40,6 +43,7 @@ import org.apache.flink.runtime.state.FunctionSnapshotContext;
 import org.apache.flink.streaming.api.checkpoint.CheckpointedFunction;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
+import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.table.api.EnvironmentSettings;
 import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
 import org.apache.flink.types.Row;
@@ -171,7 +175,13 @@ public final class CopyJob {
                     .sinkTo(new DiscardingSink<>())
                     .setParallelism(1);
         });
-        return env.getStreamGraph().getJobGraph(classes, new JobID());
+        StreamGraph graph = env.getStreamGraph();
+        if (isCorrected) {
+            assertDoesNotThrow(() -> Uncorrected.refuseAny(graph));
+        } else {
+            assertThrows(Uncorrected.class, () -> Uncorrected.refuseAny(graph));
+        }
+        return graph.getJobGraph(classes, new JobID());
     }
 
     public boolean runs() throws Exception {
