@@ -93,6 +93,7 @@ const (
 	CauseSlotUnused  = "SlotUnused"  // the slot is ahead and has no statistics: it is new, or PostgreSQL has crashed
 	CauseOtherServer = "OtherServer" // MySQL has deleted transactions of a server that the saved position does not name
 	CauseLateAnswer  = "LateAnswer"  // the job has read on before the source's system answered
+	CauseReadAgain   = "ReadAgain"   // a first read began again, so the sinks in Origin can keep rows that were deleted meanwhile
 )
 
 // Causes of NotWatched. Its Count is the number of sources, steps or findings.

@@ -53,6 +53,16 @@ type SourceObserved struct {
 	// The findings of the watch have no place and time. Each is zero if it does not hold, or is not known.
 	FirstRead, Waits, Unpublished Finding
 	IsPublished                   bool // the database has confirmed that it sends the changes of all tables
+
+	Reads Reads
+}
+
+// Reads are the attempts at the first read of change capture.
+type Reads struct {
+	Attempts    int    // under this JobManager
+	Sinks       string // names those that get its rows and have no transactions
+	Retracts    bool   // an attempt takes back the rows of earlier ones
+	LeftOldRows bool   // it was meant to, and could not
 }
 
 // retentionNears is the share of a topic's retention from which a job that is behind gets a warning.

@@ -1,6 +1,11 @@
 package flinkrest
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"strings"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
+)
 
 // captureAnswer is what the watch of a database adds to the answer about a source.
 type captureAnswer struct {
@@ -21,6 +26,11 @@ type captureAnswer struct {
 		Lacks   float64 `json:"lacks"`
 		Example string  `json:"example"`
 	} `json:"publication"`
+
+	Attempts       int      `json:"attempts"`
+	RepeatingSinks []string `json:"repeatingSinks"`
+	Retracts       bool     `json:"retracts"`
+	LeftOldRows    bool     `json:"leftOldRows"`
 }
 
 func (a captureAnswer) isStarting() bool { return a.FirstRead != nil || a.Waits != nil }
@@ -36,6 +46,10 @@ func (a captureAnswer) database() string {
 
 func (a captureAnswer) addTo(s *flink.SourceObserved) {
 	s.Captures, s.Database = a.Captures, a.database()
+	s.Reads = flink.Reads{
+		Attempts: a.Attempts, Retracts: a.Retracts && !a.LeftOldRows, LeftOldRows: a.LeftOldRows,
+		Sinks: flink.FindingText(failure.OneLine(strings.Join(a.RepeatingSinks, ", "))),
+	}
 	if read := a.FirstRead; read != nil {
 		s.FirstRead = flink.Finding{Kind: flink.FirstRead, Of: read.Rows}
 		if read.InOnePiece {

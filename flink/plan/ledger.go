@@ -143,6 +143,7 @@ func (p *ledger) intend(r *RunRecord, path, why string) {
 		r.After = c.StopProof
 	}
 	r.Sources.GoesBack = p.goesBack(r)
+	r.Sources.FollowsBrokenRead = p.followsBrokenRead(r)
 	p.m.Writer = p.writerOf(path, r)
 	p.forgetInstability(r)
 	p.noteReads(r)

@@ -29,6 +29,7 @@ type SourcesRecord struct {
 	Claims *flink.Claims `json:",omitempty"`
 
 	Captures CapturesRecord `json:",omitzero"`
+	Rereads  RereadsRecord  `json:",omitzero"`
 }
 
 // Skip is a gap between a saved position and what its source still has.
@@ -57,6 +58,9 @@ type RunSources struct {
 	Gaps uint32 `json:",omitzero"`
 	// Claims are as they were granted, or as its JobManager has told them; nil: neither has happened.
 	Claims *flink.Claims `json:",omitempty"`
+
+	FollowsBrokenRead bool `json:",omitzero"` // an earlier run may have written rows of a first read that it has not saved
+	HasReadTables     bool `json:",omitzero"` // no source is in its first read
 }
 
 func (p *ledger) goesBack(r *RunRecord) bool {
@@ -94,13 +98,14 @@ func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
 func (r *SourcesRecord) takeAnswer(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
 	r.takeUnknown(c, a, now)
 	r.takeCaptures(c, a, now)
+	if a.All != nil && !c.Sources.Begun {
+		r.forgetReadAnew(c, a.All, now)
+	}
+	r.takeRereads(c, a, now)
 	if a.All == nil { // its JobManager has restarted, or is of an older agent
 		return
 	}
 	r.Inputs = a.InputPasts()
-	if !c.Sources.Begun {
-		r.forgetReadAnew(c, a.All, now)
-	}
 	if checksumOfGaps(a.All) != c.Sources.Gaps {
 		for _, source := range a.All {
 			r.takeGap(c, source, now)
@@ -193,6 +198,7 @@ func (r *SourcesRecord) forgetReadAnew(c *RunRecord, sources []flink.SourceObser
 	})
 	if len(sources) > 0 && !slices.ContainsFunc(sources, func(source flink.SourceObserved) bool { return !source.Anew }) {
 		r.Skips, r.ReadAnewAt = nil, now.UTC()
+		r.Rereads.Last = ""
 	}
 }
 

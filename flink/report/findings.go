@@ -67,6 +67,8 @@ func meaning(f flink.Finding) string {
 		return blindSpotOf(f).meaning
 	case f.Cause == flink.CauseSnapshots:
 		return "The job is so far behind that snapshots of a table can expire before it reads them"
+	case f.Cause == flink.CauseReadAgain:
+		return "The first read of a table began again, so a sink without transactions can keep rows that were deleted meanwhile"
 	case f.Cause == flink.CauseUnpublished:
 		return "Changes were skipped while a table was outside its publication"
 	}

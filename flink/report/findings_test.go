@@ -74,6 +74,18 @@ func TestOnlyKnownKindsCanBeSilenced(t *testing.T) {
 	}
 }
 
+func TestARereadNamesItsSinksAndTheWayToAnExactTable(t *testing.T) {
+	got := reportWithFindings("", flink.Finding{Kind: flink.RowsMayBeSkipped, Cause: flink.CauseReadAgain, Origin: "orders_copy"})
+	for _, want := range []string{"began again", "can stay in orders_copy", "For an exact table"} {
+		if !strings.Contains(got.Message(), want) {
+			t.Errorf("%q is not in: %s", want, got.Message())
+		}
+	}
+	if len(got.Advice) != 1 || got.Advice[0].Kind != flink.RemedyAcknowledge || !strings.Contains(got.Advice[0].Warning, "deleted rows stay") {
+		t.Errorf("the advice is %+v", got.Advice)
+	}
+}
+
 func TestANoteCallsNobodyAndNoFirstRemedyGivesUpState(t *testing.T) {
 	for _, note := range []flink.Finding{
 		{Kind: flink.NotWatched, Cause: flink.CauseNoAnswer},

@@ -158,6 +158,9 @@ func (f *Facts) adviceOf(r flink.Remedy) Advice {
 	if r.Kind == flink.RemedyCancelMove && f.Move.Failover {
 		a.Title = "Cancel the failover"
 	}
+	if r.Kind == flink.RemedyAcknowledge && slices.ContainsFunc(f.Status.Findings, isReread) {
+		a.Warning = "Skipped changes stay missing, and deleted rows stay in the sinks."
+	}
 	if r.Kind == flink.RemedyAcknowledge && holds(f.Status, flink.ConditionPossibleLoss) {
 		a.Title, a.Warning = "Accept the possible loss", "Rows that are missing stay missing."
 	}

@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -28,6 +29,8 @@ func gapOf(f flink.Finding) string {
 		flink.CauseSlotUnused:  fmt.Sprintf("replication slot %s was ahead by %s and had no statistics. After a crash of PostgreSQL that is harmless. If the slot was created again, changes are missing", f.Origin, log),
 		flink.CauseOtherServer: "MySQL had deleted transactions of a server that the saved position does not name. That is harmless if they are older than the job",
 		flink.CauseLateAnswer:  "the job had read on before the source's system confirmed the saved position",
+		flink.CauseReadAgain: fmt.Sprintf("its first read had begun again. Rows of the earlier attempt that were deleted before the next can stay in %s. %s",
+			f.Origin, strings.TrimSuffix(describeExactWay(EmptyState, nil), ".")),
 	}[f.Cause]
 	if text == "" { // a connector of the launcher can have a cause of its own
 		text = "the source's system did not confirm the saved position in " + f.Origin
@@ -40,6 +43,8 @@ func gapOf(f flink.Finding) string {
 	}
 	return "at " + moment(f.Since) + " " + text
 }
+
+func isReread(f flink.Finding) bool { return f.Cause == flink.CauseReadAgain }
 
 // RetentionWords tell a finding of the kind RetentionNears.
 func RetentionWords(f flink.Finding) string {

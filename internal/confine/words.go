@@ -28,7 +28,7 @@ var (
 	findingCauses = []string{
 		flink.CauseIdleTasks, flink.CauseSilentPartitions, flink.CauseSilentSource, flink.CauseFutureRow,
 		flink.CauseRetention, flink.CauseOvertaken, flink.CauseShorterTopic, flink.CauseSlotLost, flink.CauseSlotAhead, flink.CauseBinlogPurged,
-		flink.CauseSlotMoved, flink.CauseTruncated, flink.CauseTableTruncated,
+		flink.CauseSlotMoved, flink.CauseTruncated, flink.CauseTableTruncated, flink.CauseReadAgain,
 		flink.CauseSameTime, flink.CauseNewTopic, flink.CauseFewOffsets, flink.CauseSlotUnused, flink.CauseOtherServer, flink.CauseLateAnswer,
 		flink.CauseNoAnswer, flink.CauseNoAccess, flink.CauseNoPosition, flink.CauseNoTopicID, flink.CauseNoRetention, flink.CauseNewJobManager,
 		flink.CauseManySources, flink.CauseNoMetrics, flink.CauseNoSample, flink.CauseNoLateCount, flink.CauseManyFindings, flink.CauseTotals,

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.runtime.checkpoint.OperatorSubtaskState;
 import org.apache.flink.runtime.state.OperatorStateHandle;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamNode;
 import org.slf4j.LoggerFactory;
 
 /** A source whose system can be asked whether it still has a saved position. It holds no object of the job's classes. */
@@ -87,6 +89,9 @@ public abstract class AskedSource {
 
     /** Looks at the system while the job runs. Takes the source's state in the newest checkpoint, and that checkpoint's number. */
     public void look(OperatorState newest, long checkpoint) throws Exception {}
+
+    /** Takes the job, and the source's node in it, before the start. */
+    public void noteGraph(StreamGraph graph, StreamNode node) {}
 
     /** Says that the agent is about to get all that was told so far. */
     public void noteReport() {}

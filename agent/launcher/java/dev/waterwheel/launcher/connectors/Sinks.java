@@ -10,10 +10,12 @@ import dev.waterwheel.internals.DeclaredField;
 import dev.waterwheel.internals.Misfit;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.flink.api.common.state.CheckpointListener;
 import org.apache.flink.api.connector.sink2.Sink;
@@ -40,6 +42,8 @@ public final class Sinks {
 
     /** The names of the sinks without transactions. */
     public final List<String> repeating = new ArrayList<>();
+
+    public final Set<StreamNode> repeatingNodes = new HashSet<>();
 
     /** The names of all sinks but those that discard. */
     public final List<String> names = new ArrayList<>();
@@ -137,6 +141,7 @@ public final class Sinks {
             return;
         }
         addOnce(names, nameOf(node));
+        repeatingNodes.add(node);
         if (repeating.size() < MOST_NAMES) {
             repeating.add(nameOf(node));
         }

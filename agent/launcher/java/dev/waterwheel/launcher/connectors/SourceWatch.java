@@ -121,6 +121,7 @@ public final class SourceWatch {
                 Connectors.askAboutParts(node, (connector, part) -> connector.watchPosition(part, job))
                         .ifPresent(source -> {
                             String id = StringUtils.byteToHexString(hashes.get(node.getId()));
+                            source.noteGraph(graph, node);
                             source.tell("vertex", id);
                             source.tell("operator", node.getOperatorName());
                             input.watch(node).ifPresent(source::remember);

@@ -2,6 +2,7 @@ package dev.waterwheel.launcher.connectors.cdc;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The read of the rows that tables have when their capture begins. It lasts until a checkpoint has a position in the log. */
 public final class FirstRead {
@@ -14,6 +15,8 @@ public final class FirstRead {
 
     /** The database's estimate; negative: it has not been asked. */
     private volatile long rows = -1;
+
+    private final AtomicInteger attempts = new AtomicInteger();
 
     private FirstRead(boolean readsRows, boolean isInOnePiece) {
         this.readsRows = readsRows;
@@ -32,6 +35,11 @@ public final class FirstRead {
 
     void notePosition(boolean isSaved) {
         lacksPosition = !isSaved;
+    }
+
+    /** Notes a start of the source without a position, and returns how many have read rows under this JobManager. */
+    int countAttempt() {
+        return readsRows ? attempts.incrementAndGet() : 0;
     }
 
     boolean lacksPosition() {

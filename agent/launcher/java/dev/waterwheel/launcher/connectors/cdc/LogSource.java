@@ -34,6 +34,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.runtime.checkpoint.OperatorState;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.graph.StreamNode;
 
 /** A source of Flink CDC that reads the log of a database. It asks with the source's own login. */
 public abstract class LogSource extends AskedSource implements Claim.Server {
@@ -63,7 +65,7 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
     protected LogSource(Object part, Map<DeclaredField, String> ownFields, String position) {
         this.position = position;
         tell("captures", true);
-        if (Connectors.isCalled(part, FUNCTION)) {
+        if (isWithoutChunks(part)) {
             settings.putAll(FUNCTION_SETTINGS.<Properties>get(part));
             firstRead = FirstRead.inOnePiece(settings.getProperty("snapshot.mode", "initial"));
             return;
@@ -87,6 +89,10 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
                 : Connectors.isCalled(part, kind + "SourceConfigFactory");
     }
 
+    protected static boolean isWithoutChunks(Object part) {
+        return Connectors.isCalled(part, FUNCTION);
+    }
+
     /** For a map, the name is the prefix of each entry. */
     private void copy(Object value, String name) {
         if (value instanceof Map) {
@@ -103,6 +109,18 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
     protected abstract void askLog(Connection database, String offset, boolean isFirst) throws SQLException;
 
     @Override
+    public final void noteGraph(StreamGraph graph, StreamNode node) {
+        RepeatingSinks sinks = new RepeatingSinks(graph, node);
+        tell("repeatingSinks", List.copyOf(sinks.names));
+        tell("retracts", retractsOldRows() && !sinks.followState);
+    }
+
+    /** Whether a first read that begins again takes back the rows of earlier attempts. */
+    protected boolean retractsOldRows() {
+        return false;
+    }
+
+    @Override
     public final String positionIn(OperatorState state) throws IOException {
         String offset = offsetIn(state);
         return valueOf(position, offset).isEmpty() ? null : offset;
@@ -114,6 +132,7 @@ public abstract class LogSource extends AskedSource implements Claim.Server {
         String offset = positionIn(restore.saved);
         notePosition(offset != null);
         if (offset == null) {
+            tell("attempts", firstRead.countAttempt());
             return;
         }
         try (Connection database = connect(classes)) {

@@ -8,6 +8,8 @@ import dev.waterwheel.launcher.connectors.Claim;
 import dev.waterwheel.launcher.connectors.cdc.FirstRead;
 import dev.waterwheel.launcher.connectors.cdc.LogSource;
 import dev.waterwheel.launcher.connectors.postgres.hooks.LogPosition;
+import dev.waterwheel.launcher.connectors.postgres.hooks.Retraction;
+import dev.waterwheel.launcher.patch.Patches;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -35,6 +37,7 @@ final class SlotSource extends LogSource {
 
     private final String slotName;
     private final DatabaseWatch watch;
+    private final boolean retracts;
 
     SlotSource(Object part) {
         super(part, Map.of(DATABASE_NAME, DATABASE + "dbname", SLOT_NAME, SLOT, PLUGIN_NAME, "plugin.name"), "lsn");
@@ -45,6 +48,9 @@ final class SlotSource extends LogSource {
                 settings.getProperty(DATABASE + "hostname") + ":" + settings.getProperty(DATABASE + "port") + "/"
                         + settings.getProperty(DATABASE + "dbname"));
         watch = new DatabaseWatch(slotName, settings, this::tell);
+        retracts = isWithoutChunks(part)
+                && Retraction.suits(settings)
+                && Patches.isInForce(part, Corrections.COORDINATOR, Retraction.class);
     }
 
     Claim claim() {
@@ -73,6 +79,11 @@ final class SlotSource extends LogSource {
     @Override
     public boolean isWatched() {
         return true;
+    }
+
+    @Override
+    protected boolean retractsOldRows() {
+        return retracts;
     }
 
     @Override
@@ -120,6 +131,9 @@ final class SlotSource extends LogSource {
     @Override
     protected void noteOffset(String offset) {
         tellTruncate("Truncated", slotName, valueOf(LogPosition.TRUNCATE, offset));
+        if (!valueOf(Retraction.INCOMPLETE, offset).isEmpty()) {
+            tell("leftOldRows", true);
+        }
     }
 
     private boolean isUnused(Connection database) throws SQLException {
