@@ -32,6 +32,11 @@ type copySource struct {
 	sleep, listConnections string
 }
 
+// retracts reports whether a first read that begins again takes back the rows of the earlier attempt.
+func (s copySource) retracts() bool {
+	return s.connector == "postgres-cdc" && !strings.Contains(s.name, "incremental")
+}
+
 var copySources = func() []copySource {
 	const incremental, heartbeat = ", 'scan.incremental.snapshot.enabled' = 'true'", ", 'heartbeat.interval.ms' = '1000'"
 	ofPostgres := func(name, options string) copySource {
@@ -73,6 +78,7 @@ type blindCopy struct {
 
 	round, transactions atomic.Int32
 	markers             int
+	goneInFirstRead     []string
 }
 
 func startBlindCopy(t *testing.T, source copySource) *blindCopy {

@@ -32,6 +32,7 @@ var copyEvents = map[string]func(*blindCopy, *testing.T){
 }
 
 // A table that keeps changing is copied into PostgreSQL, Paimon and Iceberg. Whatever happens to the job, each copy ends equal to it.
+// The one exception is what a finding names: JDBC keeps rows that were deleted during a first read in chunks which began again.
 func TestBlindCopy(t *testing.T) {
 	jobs := max(*rounds/len(copyEvents), 1)
 	for i := range uint64(jobs) {
@@ -52,21 +53,55 @@ func playCopy(t *testing.T, source copySource, seed uint64) {
 		t.Fatalf("the first read has ended before the first event: %d rows are copied", copied)
 	}
 	c.Refresh(t)
+	c.breakFirstRead(t, seed)
 	for i, event := range events {
 		began := time.Now()
 		c.round.Store(int32(i + 1))
 		copyEvents[event](c, t)
 		c.catchUp(t)
+		if i == 0 {
+			c.noteGoneInFirstRead(t)
+		}
 		t.Logf("round %d  %s  %.0f s", i+1, event, time.Since(began).Seconds())
 	}
 	stopWriting()
 	c.catchUp(t)
 	c.WaitCheckpoint(t)
 	c.WaitCheckpoint(t) // The first may have begun before the last row came.
-	c.checkNoFalseAlarm(t)
+	c.checkFindings(t)
 	c.Suspend(t)
 	c.checkNothingIsLeft(t)
 	c.checkCopies(t)
+}
+
+// breakFirstRead kills a process, and removes rows that the copy has already. It returns when the job writes again.
+func (c *blindCopy) breakFirstRead(t *testing.T, seed uint64) {
+	t.Helper()
+	copied := strings.Fields(c.copy.Run(t, "SELECT id FROM orders_copy WHERE round = 0 ORDER BY id DESC LIMIT 3"))
+	if len(copied) < 3 {
+		t.Fatalf("the copy has only the rows %v", copied)
+	}
+	deleted, renamed, kept := copied[0], copied[1], copied[2]
+	writer := strings.TrimSpace(c.copy.Run(t, "SELECT xmin FROM orders_copy WHERE id = "+kept))
+	kill := []string{"kill-taskmanager", "kill-jobmanager"}[rand.New(rand.NewPCG(seed, 3)).IntN(2)]
+	copyEvents[kill](c, t)
+	c.shop.Run(t, fmt.Sprintf("DELETE FROM orders WHERE id = %s; UPDATE orders SET id = 0, round = 100 WHERE id = %s", deleted, renamed))
+	framework.Eventually(t, "the first read to begin again", func(ctx context.Context) error {
+		written, err := c.copy.Query(ctx, fmt.Sprintf("SELECT id FROM orders_copy WHERE id = 0 OR id = %s AND xmin::text <> '%s'", kept, writer))
+		return framework.Unless(written != "", err, "no row was written again")
+	})
+	t.Logf("round 0  %s, and rows %s and %s go", kill, deleted, renamed)
+	c.Refresh(t)
+}
+
+// noteGoneInFirstRead notes the rows that a source which takes none back can leave in a sink without transactions.
+func (c *blindCopy) noteGoneInFirstRead(t *testing.T) {
+	t.Helper()
+	first := make([]string, firstRows)
+	for i := range first {
+		first[i] = fmt.Sprintf("%d,0", i+1)
+	}
+	c.goneInFirstRead = subtractRows(first, rowsOf(c.shop.Run(t, "SELECT concat(id, ',0') FROM orders")))
 }
 
 func (c *blindCopy) edit(t *testing.T) {
@@ -122,13 +157,17 @@ func (c *blindCopy) failOver(t *testing.T) {
 	c.env.Run(t, "uncordon", lost)
 }
 
-func (c *blindCopy) checkNoFalseAlarm(t *testing.T) {
+// checkFindings demands the note about a repeated first read from each source that takes no rows back, and allows no other gap.
+func (c *blindCopy) checkFindings(t *testing.T) {
 	t.Helper()
-	described := c.env.Run(t, "get", "job", c.Name, "-o", "json")
-	for _, kind := range []string{"RowsSkipped", "RowsMayBeSkipped"} {
-		if strings.Contains(described, `"`+kind+`"`) {
-			t.Errorf("the job has the finding %s: %s", kind, c.env.Run(t, "why", c.Name))
-		}
+	described, why := c.env.Run(t, "get", "job", c.Name, "-o", "json"), c.env.Run(t, "why", c.Name)
+	rereads := strings.Count(described, `"ReadAgain"`)
+	if strings.Contains(described, `"RowsSkipped"`) || strings.Count(described, `"RowsMayBeSkipped"`) > rereads {
+		t.Errorf("the job has a finding of skipped rows: %s", why)
+	}
+	isTold := rereads > 0 && strings.Contains(why, "can stay in orders_copy.")
+	if c.source.retracts() && rereads > 0 || !c.source.retracts() && !isTold {
+		t.Errorf("the source takes rows back: %t, and `why` says: %s", c.source.retracts(), why)
 	}
 }
 
@@ -154,18 +193,23 @@ func (c *blindCopy) checkNothingIsLeft(t *testing.T) {
 func (c *blindCopy) checkCopies(t *testing.T) {
 	t.Helper()
 	const all = "SELECT concat(id, ',', round) FROM "
-	rowsOf := func(text string) []string { return strings.Fields(strings.ReplaceAll(text, `"`, "")) }
 	copies := c.readLakes(t)
 	copies["JDBC"] = rowsOf(c.copy.Run(t, all+"orders_copy"))
 	want := rowsOf(c.shop.Run(t, all+"orders"))
 	for _, sink := range []string{"JDBC", "Paimon", "Iceberg"} {
 		missing, extra := subtractRows(want, copies[sink]), subtractRows(copies[sink], want)
+		if sink == "JDBC" && !c.source.retracts() { // checkFindings has demanded that the job says so
+			t.Logf("JDBC has %d rows that the table lacks: %v", len(extra), extra[:min(len(extra), 20)])
+			extra = subtractRows(extra, c.goneInFirstRead)
+		}
 		if len(missing)+len(extra) > 0 {
 			t.Errorf("%s lacks %d rows %v, and has %d others %v", sink, len(missing), missing[:min(len(missing), 20)], len(extra), extra[:min(len(extra), 20)])
 		}
 	}
 	t.Logf("the table has %d rows after %d transactions", len(want), c.transactions.Load())
 }
+
+func rowsOf(text string) []string { return strings.Fields(strings.ReplaceAll(text, `"`, "")) }
 
 // subtractRows counts a row that is there twice as two.
 func subtractRows(from, others []string) (rest []string) {
