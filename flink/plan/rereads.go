@@ -32,6 +32,10 @@ func (p *ledger) followsBrokenRead(r *RunRecord) bool {
 	}
 }
 
+func hasReadTables(a *flink.SourcesObserved) bool {
+	return !a.Asking && !slices.ContainsFunc(a.All, func(source flink.SourceObserved) bool { return source.FirstRead.Kind != "" })
+}
+
 // takeRereads keeps one finding, for the last read that began again without taking back the old rows.
 func (r *SourcesRecord) takeRereads(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
 	atRisk := r.Rereads.AtRisk
@@ -44,10 +48,8 @@ func (r *SourcesRecord) takeRereads(c *RunRecord, a *flink.SourcesObserved, now 
 		return
 	}
 	attempts := 0
-	c.Sources.HasReadTables = !a.Asking
 	for _, source := range a.All {
 		attempts = max(attempts, source.Reads.Attempts)
-		c.Sources.HasReadTables = c.Sources.HasReadTables && source.FirstRead.Kind == ""
 	}
 	repeats := func(attempts int) bool { return attempts > 1 || attempts == 1 && c.Sources.FollowsBrokenRead }
 	if repeats(attempts) {

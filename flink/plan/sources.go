@@ -84,6 +84,7 @@ func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
 		}
 		if a.All != nil {
 			run.Gaps = checksumOfGaps(a.All)
+			run.HasReadTables = hasReadTables(a)
 		}
 		run.Told, run.Begun, run.Restored = !a.Asking && !a.Watching, true, restored
 		run.Watched = run.Watched || a.Watching
