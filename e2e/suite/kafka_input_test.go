@@ -62,7 +62,6 @@ INSERT INTO totals SELECT k, SUM(v)` + aggregate + ` FROM (SELECT * FROM ` + eur
 	says(t, string(script), "-- Source eu leaves these records out. Without this state, plain Flink reads them: pay:0:3\n")
 	env.Run(t, "resume", job.Name, "--wait", timeout)
 	expect(`"t":244`)
-	job.WaitReportedCheckpoint(t)
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], timeout)
 	waitDescribed(t, env, job, "1 record skipped, also in a replay: eu/pay:0:3", "3 records skipped, also in a replay: us/pay:0:4-6")
 
@@ -76,7 +75,6 @@ INSERT INTO totals SELECT k, SUM(v)` + aggregate + ` FROM (SELECT * FROM ` + eur
 	job.Apply(t)
 	expect(`"t":244,"largest":100`)
 	job.WaitWhy(t, "has caught up")
-	job.WaitReportedCheckpoint(t)
 
 	env.Run(t, "restart", job.Name, "--empty", "--wait", timeout)
 	pay(eu, 1, 1)

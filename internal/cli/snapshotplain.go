@@ -58,7 +58,7 @@ func (h *hub) exportPlain(cmd *cobra.Command, name, snapshot, to string, timeout
 	}
 	for _, past := range job.GetStatus().GetInputs() {
 		if skipped := past.GetSkipped() + past.GetCut(); skipped > 0 {
-			cmd.PrintErrf("Plain Flink knows no skips. Source %s has skipped %s, and the top of that file says which it would read again.\n",
+			say(cmd, "Plain Flink knows no skips. Source %s has skipped %s, and the top of that file says which it would read again.",
 				oneLine(past.GetSource()), countRecords(skipped))
 		}
 	}
