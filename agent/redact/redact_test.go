@@ -118,11 +118,12 @@ func TestClassOnly(t *testing.T) {
 func TestNoAnswerOfACheckHasASecret(t *testing.T) {
 	seen := failing()
 	name := "filter on " + planted
-	change := flink.RefusedChange{ID: "3f9a1c2b7d10", Empty: true, Operators: name}
+	change := flink.RefusedChange{ID: "3f9a1c2b7d10", Empty: true, Operators: name, ReplayNotes: name}
+	verdict := &flink.StateVerdict{Parts: []flink.PartVerdict{{Name: name, Changes: []string{name}}}}
 	for kind, out := range map[string]plan.Outcome{
 		"a report":        {Graph: &flink.Graph{Report: name}},
-		"a refused check": {Graph: &flink.Graph{Lost: []flink.LostState{{Name: name}}, Change: change}},
-		"a refused start": {Refusal: &flink.Refusal{Cause: flink.Cause{Message: name}, Change: change}},
+		"a refused check": {Graph: &flink.Graph{Lost: []flink.LostState{{Name: name}}, Change: change, Verdict: verdict}},
+		"a refused start": {Refusal: &flink.Refusal{Cause: flink.Cause{Message: name}, Change: change, Verdict: verdict}},
 	} {
 		out = redact.New(&jobManager{}, nil).Outcome(t.Context(), plan.Preflight{Run: seen.Runs[0].Run}, seen, out)
 		text, err := json.Marshal(out)

@@ -79,3 +79,13 @@ func TestATextKeepsOneKnownSentenceAtMost(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheOutcomeOfAVerdictLeaves(t *testing.T) {
+	verdict := &flink.StateVerdict{Outcome: "text", Notes: []string{"text"}, Parts: []flink.PartVerdict{
+		{Name: "text", Lines: []int32{7}, Outcome: flink.OutcomeRefused},
+	}}
+	got := New().Status("uid", flink.Status{Verdict: verdict, Check: flink.Check{Verdict: verdict}})
+	if want := (&flink.StateVerdict{Outcome: flink.OutcomeRefused}); !got.Verdict.Equal(want) || !got.Check.Verdict.Equal(want) {
+		t.Errorf("%+v and %+v leave", got.Verdict, got.Check.Verdict)
+	}
+}
