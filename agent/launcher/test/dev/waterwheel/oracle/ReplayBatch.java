@@ -1,6 +1,9 @@
 package dev.waterwheel.oracle;
 
 import dev.waterwheel.internals.Fields;
+import dev.waterwheel.launcher.connectors.JobInput;
+import dev.waterwheel.launcher.connectors.Seek;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,6 +137,7 @@ final class ReplayBatch {
                 .collect(Collectors.toList());
         BooleanSupplier hasReadAll =
                 () -> readers.stream().allMatch(reader -> reader.idsRead().containsAll(logs.get(reader.table).lastIds));
+        applyThePast(graph);
         JobGraph job = flink.submit(graph);
         if (!flink.await(job, hasReadAll, PATIENCE.multipliedBy(3))) {
             throw new TimeoutException("The job has not read its input");
@@ -141,6 +145,24 @@ final class ReplayBatch {
         flink.await(job, isDone, PATIENCE);
         beforeTheStop.run();
         start.put("snapshot", flink.stop(job, directory.resolve("savepoints/t1-r" + run++ + "-0")));
+    }
+
+    /** Does what the launcher's steps do to the sources. Only the first run is asked to skip, so later ones have to remember. */
+    private void applyThePast(StreamGraph graph) throws IOException {
+        Configuration config = config();
+        if (run == 1) {
+            config.setString(
+                    "waterwheel.seek.skips",
+                    cases.stream()
+                            .flatMap(one -> one.source.skipped.keySet().stream())
+                            .collect(Collectors.joining(",")));
+        }
+        JobInput input = new JobInput(graph, start.path("snapshot").textValue(), getClass().getClassLoader());
+        input.findStates(Map.of());
+        input.inherit("", Map.of());
+        new Seek(config).start(input, config);
+        input.save(config.getString("execution.checkpointing.dir", ""));
+        input.attach(config);
     }
 
     private List<String> script() {

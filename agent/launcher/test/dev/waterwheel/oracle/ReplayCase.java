@@ -106,8 +106,12 @@ final class ReplayCase {
                 .map(sink -> name + "_" + sink);
     }
 
+    /** The expected tables lack the skipped records too. */
     boolean isCalledExact() {
-        return edited && verdict.says("edited", "replay is exact");
+        String onlySkips = "(?s).*replay loses \\d+ records? of source \\w+ that a seek has skipped \\([^()]*\\)(?!, and).*";
+        return edited
+                && (verdict.says("edited", "replay is exact")
+                        || verdict.lines.getOrDefault("edited", "").matches(onlySkips));
     }
 
     /** The tables that must be right, and are not. */
@@ -139,6 +143,9 @@ final class ReplayCase {
             faults.add("the replay does not end");
         } else if (skipped != deletedDuring) {
             faults.add("the account has " + skipped + " skipped records, and Kafka has deleted " + deletedDuring);
+        }
+        if (!source.skipped.isEmpty() && !verdict.says("edited", "that a seek has skipped")) {
+            faults.add("the verdict does not name the skipped records " + source.skipped.keySet());
         }
         boolean isRight = after.found().equals(after.expected());
         outcome = isCalledExact()

@@ -46,6 +46,7 @@ class ReplayOracleTest {
                     all.add(one);
                     outcomes.merge(one.outcome, 1L, Long::sum);
                     outcomes.merge("midway", one.source.story.contains(SalesLog.MIDWAY) ? 1L : 0, Long::sum);
+                    outcomes.merge("with_skips", one.source.skipped.isEmpty() ? 0L : 1, Long::sum);
                     outcomes.merge("changing", one.source.onlyAppends() ? 0L : 1, Long::sum);
                     outcomes.merge("others", one.edited ? one.others.size() : 0L, Long::sum);
                     outcomes.merge(

@@ -21,6 +21,9 @@ abstract class SalesLog {
     final Input input;
     final List<Sale> written = new ArrayList<>();
 
+    /** The records that a seek skips before the first run, by their places. */
+    final Map<String, Sale> skipped = new LinkedHashMap<>();
+
     /** Of the last record in each partition or new file. */
     final Set<String> lastIds = new HashSet<>();
 
@@ -120,11 +123,13 @@ abstract class SalesLog {
 
     /** The rows of its table, in the order of their arrival. Of a stream of changes it returns each change. */
     final Collection<Sale> rows() {
+        List<Sale> counted = new ArrayList<>(written);
+        counted.removeAll(skipped.values());
         if (input == Input.CHANGELOG) {
-            return written;
+            return counted;
         }
         Map<String, Sale> rows = new LinkedHashMap<>();
-        written.forEach(sale -> rows.compute(sale.id, (id, old) -> sale.shop == null ? null : sale));
+        counted.forEach(sale -> rows.compute(sale.id, (id, old) -> sale.shop == null ? null : sale));
         return rows.values();
     }
 }

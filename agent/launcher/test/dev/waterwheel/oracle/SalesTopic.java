@@ -20,6 +20,7 @@ final class SalesTopic extends SalesLog {
     private final int partitions;
     private final boolean upserts;
     private final boolean compacted;
+    private final boolean hasSkips;
     private final KafkaProducer<String, String> producer;
 
     /** Of the records that the first job reads. */
@@ -59,6 +60,7 @@ final class SalesTopic extends SalesLog {
         partitions = hasOneOrder ? 1 : 1 + chance.below(3);
         upserts = hasUpserts();
         compacted = !hasOneOrder && chance.oneIn(upserts ? 2 : 8);
+        hasSkips = !compacted && chance.oneIn(3); // a skipped record could have removed an earlier one
         producer = chance.oneIn(4) ? broker.transactional : broker.plain;
         Map<String, String> compaction = Map.of(
                 "cleanup.policy",
@@ -100,6 +102,9 @@ final class SalesTopic extends SalesLog {
             Sale sale = next(inOrder);
             int partition = upserts ? sale.id.hashCode() % partitions : chance.below(partitions);
             sent.add(send(partition, upserts || !isFirst ? sale.id : "s" + (written.size() + 24), sale));
+            if (isFirst && hasSkips && chance.oneIn(5)) {
+                skipped.put(name + ":" + partition + ":" + sent.get(sent.size() - 1).get().offset(), sale);
+            }
         }
         for (int partition = 0; partition < partitions; partition++) {
             Sale last = last();
