@@ -89,7 +89,7 @@ class ReplayTest {
         String lines = new Edit(
                         edit.saved(replayed(edit, "by_key")), CARTS + String.format(LARGEST, "+ COUNT(*)") + BALANCES)
                 .lines(Edit.NO_CONSENT);
-        assertSays("by_key: keeps its state; since a replay it lacks what came before 1970-01-01 00:00:09Z", lines);
+        assertSays("by_key: keeps its state; it was replayed without what came before 1970-01-01 00:00:09Z", lines);
         assertSays("printed: keeps its state, as if", lines);
     }
 

@@ -28,7 +28,7 @@ public final class Replay {
     /** Of the plan in which it runs. */
     public final Verdict verdict;
 
-    /** A check has found that plain Flink could not take the job's state afterwards. */
+    /** Plain Flink could not take the job's state afterwards. It is found out only where the replay is offered. */
     public boolean blocksExport;
 
     private final Verdict whole;

@@ -18,6 +18,10 @@ public final class ReplayNotes {
     /** Returns all that a person must know before a replay that is possible, in sentences, the most important first. */
     public static List<String> all(Replay replay) {
         List<String> notes = new ArrayList<>();
+        if (replay.blocksExport) {
+            notes.add("After this replay the job's state cannot be exported to plain Flink without a further edit,"
+                    + " since the job then has two positions in one table");
+        }
         notes.addAll(losses(replay).isEmpty() ? List.of("It is exact") : losses(replay));
         course(replay).forEach(note -> notes.add(note.replaceFirst("^source ", "Source ")));
         return notes;
@@ -35,17 +39,9 @@ public final class ReplayNotes {
         return notes;
     }
 
-    /** What the owner must know before all else, in sentences. */
-    static List<String> warnings(Replay replay) {
-        return replay.blocksExport
-                ? List.of("After this replay the job's state cannot be exported to plain Flink without a further edit,"
-                        + " since the job then has two positions in one table")
-                : List.of();
-    }
-
     /** What it costs, in sentences. */
     public static List<String> course(Replay replay) {
-        Set<String> notes = new LinkedHashSet<>(warnings(replay));
+        Set<String> notes = new LinkedHashSet<>();
         for (Plan.Step source : replay.sources()) {
             Past past = replay.pasts.apply(source);
             if (past.oldest >= 0) {

@@ -327,7 +327,7 @@ public final class Report {
 
     /** Which of two things it means that a statement keeps its state. */
     private String meaning(String table, boolean keeps) {
-        String lacks = lacking.containsKey(table) ? "; since a replay it lacks " + lacking.get(table) : "";
+        String lacks = lacking.containsKey(table) ? "; it was replayed without " + lacking.get(table) : "";
         if (!verdict.partial().contains(table)) {
             return keeps && lacks.isEmpty() ? ", as if the new SQL had always run" : lacks;
         }

@@ -74,7 +74,7 @@ public final class StatementVerdict {
             effects.add("it continues from the state of other statements in " + String.join(", ", holders.shared));
         }
         if (report.lacking.containsKey(table)) {
-            effects.add("since a replay it lacks " + report.lacking.get(table));
+            effects.add("it was replayed without " + report.lacking.get(table));
         }
         if (verdict.partial().contains(table)) {
             results = "FromNowOn";

@@ -193,6 +193,10 @@ public final class Submission {
         if (verdict.requested && verdict.isProven() && !verdict.replay.isAllowed()) {
             throw session.inserts.keySet().iterator().next().refuse(ReplayNotes.refusal(verdict.replay));
         }
+        boolean offersReplay = verdict.replay != null && verdict.replay.isPossible() && (checking || verdict.refuses());
+        if (offersReplay) {
+            verdict.replay.blocksExport = willBlockExport(verdict.replay);
+        }
         Wiring.connect(verdict.taken(), snapshot);
         return verdict;
     }
@@ -238,9 +242,6 @@ public final class Submission {
 
     /** The answer of a check is the name of its job, as with the launcher's tools. */
     private void answer(Session session, Verdict verdict) throws Exception {
-        if (verdict != null && verdict.replay != null && verdict.replay.isPossible()) {
-            verdict.replay.blocksExport = willBlockExport(verdict.replay);
-        }
         List<String> asked =
                 verdict == null ? List.of() : Questions.ask(config, session, verdict.taken().matching, store);
         String answer = PlanStore.JSON.writeValueAsString(new Report(session, verdict).answer(compared, asked));
