@@ -92,9 +92,8 @@ public final class Oracle {
     private void setAsideUnstable(List<Triple> drawn, Batch failed) throws Exception {
         List<Triple> suspects = drawn.stream()
                 .filter(triple -> triple.isWrong() && triple.verdict != null)
-                .filter(triple -> mergesRows(triple.after)
-                        || upsertsWindows(triple.after)
-                        || failed.settingsAfter.hasMiniBatch())
+                .filter(triple ->
+                        mergesRows(triple.after) || upsertsWindows(triple.after) || failed.settingsAfter.hasMiniBatch())
                 .collect(Collectors.toList());
         List<Triple> controls = new ArrayList<>();
         for (int i = 0; i < 3 * suspects.size(); i++) {

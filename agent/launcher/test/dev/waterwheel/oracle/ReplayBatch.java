@@ -157,7 +157,8 @@ final class ReplayBatch {
                             .flatMap(one -> one.source.skipped.keySet().stream())
                             .collect(Collectors.joining(",")));
         }
-        JobInput input = new JobInput(graph, start.path("snapshot").textValue(), getClass().getClassLoader());
+        JobInput input = new JobInput(
+                graph, start.path("snapshot").textValue(), getClass().getClassLoader());
         input.findStates(Map.of());
         input.inherit("", Map.of());
         new Seek(config).start(input, config);

@@ -108,7 +108,8 @@ final class ReplayCase {
 
     /** The expected tables lack the skipped records too. */
     boolean isCalledExact() {
-        String onlySkips = "(?s).*replay loses \\d+ records? of source \\w+ that a seek has skipped \\([^()]*\\)(?!, and).*";
+        String onlySkips =
+                "(?s).*replay loses \\d+ records? of source \\w+ that a seek has skipped \\([^()]*\\)(?!, and).*";
         return edited
                 && (verdict.says("edited", "replay is exact")
                         || verdict.lines.getOrDefault("edited", "").matches(onlySkips));

@@ -103,7 +103,10 @@ final class SalesTopic extends SalesLog {
             int partition = upserts ? sale.id.hashCode() % partitions : chance.below(partitions);
             sent.add(send(partition, upserts || !isFirst ? sale.id : "s" + (written.size() + 24), sale));
             if (isFirst && hasSkips && chance.oneIn(5)) {
-                skipped.put(name + ":" + partition + ":" + sent.get(sent.size() - 1).get().offset(), sale);
+                skipped.put(
+                        name + ":" + partition + ":"
+                                + sent.get(sent.size() - 1).get().offset(),
+                        sale);
             }
         }
         for (int partition = 0; partition < partitions; partition++) {
