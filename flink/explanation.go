@@ -84,6 +84,7 @@ const (
 	RemedyRestartEmpty        RemedyKind = "restart-empty"
 	RemedyDeleteUnsaved       RemedyKind = "delete-no-savepoint"
 	RemedySkipRecord          RemedyKind = "skip-record" // its target is the record's place, see Seek
+	RemedySkipFailing         RemedyKind = "skip-failing"
 )
 
 // The remedies that only the hub advises.

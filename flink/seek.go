@@ -18,6 +18,15 @@ const (
 // SkipNone, as the first item of Seek.Skips, has the job forget all earlier skips.
 const SkipNone = "none"
 
+// Values of Status.Skipping.
+const (
+	SkipsAhead  = "Ahead"  // a record that the job is to skip lies after its newest checkpoint
+	SkipsPassed = "Passed" // none does
+)
+
+// MaxFailing bounds Seek.Failing, so that the records fit into a request.
+const MaxFailing = 1000
+
 // SeekAnnotation has the Seek, as JSON, whose effect a separate check is to show.
 const SeekAnnotation = "waterwheel.dev/shows-seek"
 
@@ -35,6 +44,8 @@ type Seek struct {
 	To string `json:",omitzero"`
 	// Skips are [[SOURCE/]TOPIC:]PARTITION:OFFSETS with commas between them. Plus signs join offsets and ranges, as in 7+20-29.
 	Skips string `json:",omitzero"`
+	// Failing has a check find the records that fail, and refuse if there are more than so many. No request has it.
+	Failing int32 `json:",omitzero"`
 }
 
 const (
@@ -114,6 +125,8 @@ func (s Seek) String() string {
 		return fmt.Sprintf("move %s to other offsets in %d partitions", source, strings.Count(s.To, ",")+1)
 	case s.To != "":
 		return fmt.Sprintf("move %s to %s", source, s.To)
+	case s.Failing != 0:
+		return "skip the records that fail"
 	case s.Skips == SkipNone:
 		return "forget its skips"
 	case strings.HasPrefix(s.Skips, SkipNone+","):
@@ -135,6 +148,11 @@ func (s Seek) Faults(now time.Time) []Fault {
 		f.add("seek", fmt.Sprint(longest, " bytes"), fmt.Sprintf("must have at most %d bytes in source and to", MaxSeekText))
 	case len(s.Skips) > MaxSkipText:
 		f.add("skip", fmt.Sprint(len(s.Skips), " bytes"), fmt.Sprintf("must have at most %d bytes. Join the offsets of a partition, as in orders:0:7+20-29", MaxSkipText))
+	case s.Failing < 0 || s.Failing > MaxFailing:
+		f.add("failing", fmt.Sprint(s.Failing), fmt.Sprintf("must be from 1 to %d", MaxFailing))
+	case s == Seek{Failing: s.Failing} && s.Failing > 0:
+	case s.Failing > 0:
+		f.add("failing", fmt.Sprint(s.Failing), "must not be set beside source, to or skip")
 	case (s.To == "") == (s.Skips == ""):
 		f.add("to", s.To, "or skip must be set, and not both")
 	case s.Skips != "" && s.Source != "":

@@ -12,6 +12,7 @@ func TestFaultsOfASeek(t *testing.T) {
 	for seek, field := range map[flink.Seek]string{
 		{To: "oldest", Source: "Orders in"}: "", {To: "2026-12-20"}: "", {To: "a.b-c:0:1,1:0"}: "", {Skips: "orders:0:7,orders:0:9"}: "",
 		{}: "to", {To: "newest", Skips: "0:1"}: "to", {To: "2999-01-01"}: "to", {To: "120"}: "to", {To: "0:1,0:2"}: "to", {To: "0:-1"}: "to",
+		{Failing: 100}: "", {Failing: 1001}: "failing", {Failing: -1}: "failing", {Failing: 1, Skips: "0:1"}: "failing",
 		{Skips: "orders:0:07"}: "skip", {Skips: "0:1", Source: "orders"}: "source", {To: strings.Repeat("0:1,", 3000)}: "seek",
 		{Skips: "eu/pay:0:7+20-29,1:3"}: "", {Skips: "none"}: "", {Skips: "none,0:1"}: "", {To: "0:36+,1:5"}: "", {Skips: "0:1" + strings.Repeat("+1234567890123", 999)}: "",
 		{Skips: "0:1,none"}: "skip", {Skips: "pay:0:9-7"}: "skip", {Skips: "eu/0:7"}: "skip", {Skips: "pay:0:7+"}: "skip", {Skips: "none,"}: "skip",

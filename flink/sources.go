@@ -31,8 +31,9 @@ type SourcesObserved struct {
 	Omitted  int  // sources that All has no room for
 	All      []SourceObserved
 	// Unsaved names, for each partition, the offsets that Kafka had beyond the saved position when the job was last restored.
-	Unsaved []string
-	Claims  *Claims // nil: not told
+	Unsaved  []string
+	Claims   *Claims // nil: not told
+	Skipping string  // see Status
 	// SlotsIn has the names of all slots in each database that has told them, by Slot.Database.
 	SlotsIn map[string][]string
 }

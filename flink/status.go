@@ -116,6 +116,8 @@ type Status struct {
 	SlotsKnown    bool          `json:",omitzero"` // a run in this term has told which slots the job reads
 	RestsSince    time.Time     `json:",omitzero"` // when the job stopped reading its slots; the hub sets it
 	Captures      []string      `json:"-"`         // the vertices of its sources of change capture; only the agent knows them
+	// Skipping is SkipsAhead or SkipsPassed; empty: the job skips no record, or that is not known.
+	Skipping string `json:",omitzero"`
 	// SettledRestart is the restart count of the last version that settled.
 	SettledRestart int32    `json:",omitzero"`
 	Outdated       Outdated `json:",omitzero"`
@@ -211,7 +213,7 @@ func (s Status) Equal(o Status) bool {
 	return s.ObservedGeneration == o.ObservedGeneration && s.RecordedGeneration == o.RecordedGeneration &&
 		s.RecordedRestart == o.RecordedRestart && s.RefusedChange == o.RefusedChange && s.SettledRestart == o.SettledRestart && s.Outdated == o.Outdated &&
 		s.State == o.State && s.Term == o.Term && s.Run == o.Run && s.Flink == o.Flink &&
-		s.Snapshot == o.Snapshot && s.Restored == o.Restored && s.Situation == o.Situation &&
+		s.Snapshot == o.Snapshot && s.Skipping == o.Skipping && s.Restored == o.Restored && s.Situation == o.Situation &&
 		s.Message == o.Message && s.Gone == o.Gone && s.Inventory.Equal(o.Inventory) && s.Check.equal(o.Check) && s.Outage == o.Outage && s.Files == o.Files &&
 		s.Links.FlinkUI == o.Links.FlinkUI &&
 		s.Links.CheckpointsDir == o.Links.CheckpointsDir && s.Links.SavepointsDir == o.Links.SavepointsDir

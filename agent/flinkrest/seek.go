@@ -18,6 +18,9 @@ func addSeek(settings map[string]string, p flink.Program) {
 	if t, isTime := p.Seek.Time(); isTime {
 		options["to"] = strconv.FormatInt(t.UnixMilli(), 10)
 	}
+	if p.Seek.Failing > 0 {
+		options["failing"] = strconv.Itoa(int(p.Seek.Failing))
+	}
 	if p.ShowsSeek {
 		options["show"] = "true"
 	}

@@ -43,7 +43,7 @@ type sourceAnswer struct {
 // watchEvery is how often a JobManager is asked that has given all answers, and keeps watching its sources.
 const watchEvery = time.Minute
 
-// watchStartEvery is the same while a source has not come to the changes of its database yet.
+// watchStartEvery is the same while a source has not come to the changes of its database yet, or past a record to skip.
 const watchStartEvery = 5 * time.Second
 
 // restore is one start of the tasks of a job.
@@ -95,16 +95,20 @@ func (c *Client) askedSources(ctx context.Context, endpoint string, job *flink.J
 		Asking   bool           `json:"asking"`
 		Sources  []sourceAnswer `json:"sources"`
 		Claims   []claimAnswer  `json:"claims"`
+		Skipping string         `json:"skipping"`
 	}
 	if err := c.Tool(ctx, endpoint, "Sources", []string{job.ID}, &a); err != nil && !errors.Is(err, ErrNoTools) {
 		c.log.DebugContext(ctx, "it is not known whether the job's sources have their positions", "err", err)
 		return
 	}
 	if a.Watching && !a.Asking {
-		c.watches.noteAnswer(restoreOf(job), slices.ContainsFunc(a.Sources, sourceAnswer.isStarting))
+		c.watches.noteAnswer(restoreOf(job), a.Skipping == flink.SkipsAhead || slices.ContainsFunc(a.Sources, sourceAnswer.isStarting))
 	}
 	job.Sources = &flink.SourcesObserved{Asking: a.Asking, Watching: a.Watching, Omitted: max(len(a.Sources)-maxAskedSources, 0)}
 	job.Sources.Claims = claimsOf(a.Claims)
+	if a.Skipping == flink.SkipsAhead || a.Skipping == flink.SkipsPassed {
+		job.Sources.Skipping = a.Skipping
+	}
 	if a.Sources != nil {
 		job.Sources.All = []flink.SourceObserved{}
 	}

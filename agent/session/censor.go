@@ -20,7 +20,7 @@ type Censor func(uid, text string, headed bool) string
 var verbatim = fields{
 	"Hello": "site_uid instance_id session_nonce", "Outage": "site_uid instance_id", "Cursor": "epoch_id", "ClusterReport": "state_root",
 	"JobReport": "uid", "JobFigures": "uid", "Nack": "uid code class",
-	"JobStatus": "state situation", "Condition": "type status reason", "Transition": "situation state node",
+	"JobStatus": "state situation skipping", "Condition": "type status reason", "Transition": "situation state node",
 	"FlinkStatus": "job_id state version image image_digest features_off speed", "Outdated": "image", "Snapshot": "path kind id", "Restored": "intended actual",
 	"Links": "flink_ui logs checkpoints_dir savepoints_dir", "SpecCheck": "id other_format",
 	"Inventory": "copied", "StoredSnapshot": "name path kind", "SnapshotResult": "id names", "Scrub": "snapshot newest_whole", "Damage": "kind",

@@ -42,7 +42,7 @@ var drawnUses = map[string][]string{
 var harmlessFlags = map[string]string{
 	"restart":         "dry-run timeout",
 	"allow-change":    "settled timeout",
-	"seek":            "dry-run show skip source timeout wait",                          // the fake Flink has no offsets
+	"seek":            "at-most dry-run show skip skip-failing source timeout wait",     // the fake Flink has no offsets
 	"apply":           "check dry-run filename prune selector settled timeout wait yes", // prune is delete --policy savepoint
 	"rollback":        "dry-run settled timeout wait",
 	"suspend":         "dry-run selector settled timeout wait",

@@ -64,6 +64,10 @@ func TestASeekCountsOnce(t *testing.T) {
 func TestASeekIsAuditedAndHasAWayBack(t *testing.T) {
 	t.Parallel()
 	play(t, nil, func(s *scenario) {
+		s.exitsWith(2, "seek clicks --skip-failing --at-most 0", "must be from 1 to 1000")
+		s.exitsWith(2, "seek clicks --skip-failing --skip 0:7", "use one of")
+		s.exitsWith(2, "seek clicks --skip-failing --show=false", "first lists the records")
+		s.exitsWith(5, "seek clicks --skip-failing", "only the records of a job with SQL")
 		s.exitsWith(2, "seek clicks --to 120", `--to "120": must be oldest, newest`)
 		s.exitsWith(0, "seek clicks --to newest --dry-run", "would move its Kafka source to the newest record")
 		out, _ := s.run("seek clicks --to 0:120 --source orders")

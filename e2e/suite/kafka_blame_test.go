@@ -117,9 +117,9 @@ INSERT INTO latest SELECT n, memo FROM buys`)
 func TestKafkaRowThatTheDatabaseRefusesShowsItsError(t *testing.T) {
 	env := setup(t)
 	db, broker := postgres.Start(t), startKafka(t, env, kafka.Options{Topics: []string{"people"}})
-	db.Run(t, "CREATE TABLE people (n int PRIMARY KEY, name varchar(10))")
+	db.Run(t, "CREATE TABLE people (n int, name varchar(10))")
 	job := jobWithKafka(t, env, "people", "CREATE TABLE people (n INT, name STRING) WITH ("+sourceOf(broker, "people")+");\n"+
-		"CREATE TABLE db (n INT, name STRING, PRIMARY KEY (n) NOT ENFORCED) "+jdbcTable(db, "people")+"INSERT INTO db SELECT * FROM people")
+		"CREATE TABLE db (n INT, name STRING) "+jdbcTable(db, "people")+"INSERT INTO db SELECT * FROM people")
 	job.Spec.Extra = "  connectors: [kafka, jdbc]\n"
 	job.Start(t)
 
@@ -129,9 +129,9 @@ func TestKafkaRowThatTheDatabaseRefusesShowsItsError(t *testing.T) {
 	checkRange(t, why, 250, 499)
 	saysNoneOf(t, why, "TaskExecutor is shutting down", "it will be replaced")
 
-	t.Log(env.Run(t, "seek", job.Name, "--skip", "people:0:250", "--show=false", timeout))
+	says(t, env.Run(t, "seek", job.Name, "--skip", "people:0:250", "--show=false", timeout), "has passed")
 	framework.Eventually(t, "each good row", func(ctx context.Context) error {
-		rows, err := db.Query(ctx, "SELECT count(*) FROM people")
+		rows, err := db.Query(ctx, "SELECT count(DISTINCT n) FROM people")
 		return framework.Unless(strings.TrimSpace(rows) == "499", err, "the table has %s", rows)
 	})
 }

@@ -70,6 +70,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	}
 	if c := p.m.Current; c != nil {
 		p.describe(&status, c)
+		status.Skipping = p.tellSkipping(c)
 	} else if p.order.Spec.StateStorage.Root != "" { // a failover looks there, also for a run that the hub never heard of
 		status.Links.SavepointsDir = config.DirsOf(p.order.Spec, p.order.Tenant, flink.Run{UID: p.order.UID}, "").Savepoints
 	}

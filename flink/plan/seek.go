@@ -126,9 +126,26 @@ func (p *facts) withRecord(e flink.Explanation) flink.Explanation {
 	if isTold := f.lasts() && e.Quote.Exception == f.Cause.Class; !isTold || !f.isOfTheProgram() {
 		return e
 	}
+	spec, skip := p.m.Current.Spec, p.findLastSkip()
 	return blame.Explain(e, blame.Facts{
-		SQL: p.m.Current.Spec.SQL, Cause: f.Cause, Failures: f.Count, Proven: f.Suspects.Proven, Unsaved: p.m.Sources.Unsaved,
+		SQL: spec.SQL, Cause: f.Cause, Failures: f.Count, Proven: f.Suspects.Proven, Unsaved: p.m.Sources.Unsaved,
+		MayCheck: spec.Check != flink.CheckNever, HasOthers: f.Suspects.Places[1] != "" || p.now.Sub(skip.At) < relatedSkips,
 	})
+}
+
+// relatedSkips is for how long after a skip another bad record is taken as one of many.
+const relatedSkips = 24 * time.Hour
+
+func (p *facts) findLastSkip() flink.Intent {
+	return history.Last(p.m.History, func(i flink.Intent) bool { return i.Seek.Skips != "" })
+}
+
+// tellSkipping says how far the current run is with the records that it is to skip. Until it has answered, they are ahead.
+func (p *facts) tellSkipping(c *RunRecord) string {
+	if !c.Sources.Begun && p.findLastSkip().Seek.CountSkips() > 0 {
+		return flink.SkipsAhead
+	}
+	return c.Sources.Skipping
 }
 
 const seekHasEnded = "The seek of request %s has ended with that, and is not done"

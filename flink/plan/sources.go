@@ -54,6 +54,7 @@ type RunSources struct {
 	Restored time.Time `json:",omitzero"`
 	Begun    bool      `json:",omitzero"` // its first answer has come
 	Watched  bool      `json:",omitzero"` // its JobManager has kept asking
+	Skipping string    `json:",omitzero"` // see flink.Status
 	// Gaps is a checksum of the gaps in its last answer. A gap that Skips had no room for must not come back as a new one.
 	Gaps uint32 `json:",omitzero"`
 	// Claims are as they were granted, or as its JobManager has told them; nil: neither has happened.
@@ -79,6 +80,7 @@ func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
 	if a := j.Sources; a != nil {
 		record.takeAnswer(c, a, p.now)
 		p.noteUnsaved(a)
+		run.Skipping = a.Skipping
 		if a.Claims != nil {
 			c.Sources.Claims = a.Claims.After(p.claims())
 		}

@@ -82,7 +82,11 @@ var forms = map[flink.RemedyKind]Form{
 	flink.RemedyAcknowledge: {Title: "Accept the gap", Command: "acknowledge JOB", Action: "acknowledge", Confirm: true, Warning: "The skipped rows stay missing."},
 	flink.RemedySkipRecord: {
 		Title: "Skip that record", Command: "seek JOB --skip TARGET", Confirm: true,
-		Warning: "Results lack that one record, unless another source of the job reads it too. The records around it count, and the state stays.",
+		Warning: "Its source leaves that one record out. Another source of the topic, or a sink without transactions, can still have it. Other records count, and the state stays.",
+	},
+	flink.RemedySkipFailing: {
+		Title: "Skip all records that fail", Command: "seek JOB --skip-failing --at-most 100", Confirm: true,
+		Warning: "A check lists them first, and skips none if there are more than 100. Their sources leave them out. Other records count, and the state stays.",
 	},
 	flink.RemedySetSecret: {
 		Title: "Save a new password as a secret", Command: "secret set TARGET",
@@ -120,7 +124,7 @@ func (f *Facts) allowed(remedies []flink.Remedy) []flink.Remedy {
 			return !f.Job.Deleting || f.Cluster.Freshness == Frozen
 		case r.Kind == flink.RemedySkipRecord:
 			return !f.isRestartable() || !flink.IsPlace(r.Target)
-		case forms[r.Kind].Action == "restart":
+		case r.Kind == flink.RemedySkipFailing, forms[r.Kind].Action == "restart":
 			return !f.isRestartable()
 		}
 		return true

@@ -110,11 +110,11 @@ var troubles = []Situation{
 		Name: "TasksNotRunning", Says: "Flink restarts its tasks",
 		SaysWhileRunning: "It has fewer tasks than it should",
 		Helps:            "Correct what the cause names",
-		Remedies:         []flink.RemedyKind{flink.RemedyRollBack, flink.RemedySkipRecord, flink.RemedyEdit},
+		Remedies:         []flink.RemedyKind{flink.RemedyRollBack, flink.RemedySkipRecord, flink.RemedySkipFailing, flink.RemedyEdit},
 	},
 	{
 		Name: "Unstable", Says: "Its tasks run again, but not yet for long enough",
-		Remedies: []flink.RemedyKind{flink.RemedyRollBack, flink.RemedySkipRecord, flink.RemedyEdit},
+		Remedies: []flink.RemedyKind{flink.RemedyRollBack, flink.RemedySkipRecord, flink.RemedySkipFailing, flink.RemedyEdit},
 	},
 	{
 		Name: "BackingOff", Says: "It waits before its next start",

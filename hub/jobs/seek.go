@@ -21,6 +21,10 @@ func (s *Service) Seek(ctx context.Context, who, tenant, name string, seek flink
 		if d.Action != command.Accepted {
 			return CannotCheck("the job is in a failover, or needs one: seek when it runs again")
 		}
+		if seek.Failing != 0 {
+			const remedy = "is only for ShowSeek. Send the records that it has shown as skip"
+			return &Invalid{Faults: []flink.Fault{{Field: "failing", Value: fmt.Sprint(seek.Failing), Remedy: remedy}}}
+		}
 		if err := s.admitSeek(t, d.Job, seek); err != nil {
 			return err
 		}
@@ -47,6 +51,10 @@ func (s *Service) admitSeek(t *store.Txn, j store.Job, seek flink.Seek) error {
 		return &Invalid{Faults: faults}
 	case !canSeek:
 		return CannotCheck(fmt.Sprintf("the agent of %s cannot seek: the cluster's owner has to upgrade it", holder.Name))
+	case seek.Failing > 0 && j.Spec.SQL == "":
+		return CannotCheck("only the records of a job with SQL can be tried in a check. Skip single records with --skip")
+	case seek.Failing > 0 && !remembers:
+		return CannotCheck(fmt.Sprintf("the agent of %s cannot find the records that fail: the cluster's owner has to upgrade it", holder.Name))
 	case seek.NeedsPast() && !remembers:
 		return CannotCheck(fmt.Sprintf("the agent of %s knows only single records as TOPIC:PARTITION:OFFSET: the cluster's owner has to upgrade it", holder.Name))
 	case len(history.AfterOpen(h, seek).Skips) > flink.MaxSkipText:
@@ -64,7 +72,7 @@ func (s *Service) ShowSeek(ctx context.Context, who, tenant, name string, seek f
 	if err != nil {
 		return "", err
 	}
-	asked, _ := json.Marshal(seek) //nolint:errchkjson // it has only texts
+	asked, _ := json.Marshal(seek) //nolint:errchkjson // it has only texts and a number
 	audit := store.Audit{Who: who, Verb: "job.check", Object: object(tenant, name)}
 	return uid[:12], s.ask(ctx, audit, tenant, name, func(t *store.Txn, j store.Job) ([]flink.Request, error) {
 		if err := s.admitSeek(t, j, seek); err != nil {
@@ -79,6 +87,8 @@ func (s *Service) ShowSeek(ctx context.Context, who, tenant, name string, seek f
 		switch {
 		case s.clusterNow(holder).Absence != preview.Present:
 			return nil, CannotCheck(fmt.Sprintf("cluster %s is not connected: try again when it is", holder.Name))
+		case spec.Check == flink.CheckNever && seek.Failing > 0:
+			return nil, CannotCheck("spec.check is never, so nothing may try the job's records. Skip single records with --skip and --show=false")
 		case spec.Check == flink.CheckNever:
 			return nil, CannotCheck("spec.check is never, so nothing may run the program to find its sources. Seek with --show=false")
 		}

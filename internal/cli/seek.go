@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -26,20 +27,28 @@ type seeking struct {
 	shownTo           string // the offsets that the person has seen; empty: the request has the position as it was typed
 	dry, shows, waits bool
 	timeout           time.Duration
+	wayBack           string // the snapshot from before the seek; empty: not known yet
 }
 
 func (a *app) seekCmd() *cobra.Command {
 	var s seeking
 	var to, skips []string
+	var skipsFailing bool
+	var most int32
 	cmd := &cobra.Command{
-		Use: "seek JOB --to POSITION | --skip RECORD", Short: "Move a Kafka source or skip a record, and keep all other state", Args: args(1, 1),
+		Use: "seek JOB --to POSITION | --skip RECORD | --skip-failing", Short: "Move a Kafka source or skip a record, and keep all other state", Args: args(1, 1),
 		Long: `Move a Kafka source of a job, or leave single records out. The job can run, fail or be suspended. All its other state stays, so
 totals lack the records that it skips, and count twice those that it reads again. The job remembers what it has skipped, and a
 replay leaves that out too.
 
 The command first shows, for each partition, from where to where the source goes. It then opens a request with those offsets,
-which restarts the job and counts once. The snapshot from before stays for 7 days, and the command prints how to return to it.`,
+which restarts the job and counts once. The snapshot from before stays for 7 days, and the command prints how to return to it.
+
+With --skip-failing, a check gives each record after the newest snapshot to the job's formats and expressions, up to the first
+step with state. The command lists the records that fail there, and skips just those. It needs a job with SQL, and finds no
+failure of a sink.`,
 		Example: `  waterwheel seek orders --skip payments:2:4711
+  waterwheel seek orders --skip-failing --at-most 500 --dry-run
   waterwheel seek orders --to 2026-12-20T10:00:00Z --dry-run
   waterwheel seek orders --source payments --to 0:120,1:97`,
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) (err error) {
@@ -50,13 +59,11 @@ which restarts the job and counts once. The snapshot from before stays for 7 day
 			if at, err := pastTime("--to", s.seek.To, a.now()); err == nil && at != nil && s.seek.To != "0" {
 				s.seek.To = at.AsTime().Truncate(time.Millisecond).Format(time.RFC3339Nano)
 			}
-			switch faults := s.seek.Faults(a.now()); {
-			case (s.seek.To == "") == (s.seek.Skips == ""):
-				return usagef("use either --to or --skip")
-			case len(faults) > 0:
-				return usagef("--%s %q: %s", faults[0].Field, faults[0].Value, faults[0].Remedy)
-			case s.timeout <= 0:
-				return usagef("--timeout %s: must be greater than 0", s.timeout)
+			if skipsFailing {
+				s.seek.Failing = most
+			}
+			if err = s.checkFlags(skipsFailing, most, a.now()); err != nil {
+				return err
 			}
 			if err = s.run(); unknownCall(err) {
 				return exitf(ExitError, "the hub at %s is too old to seek: upgrade it", h.server)
@@ -66,12 +73,33 @@ which restarts the job and counts once. The snapshot from before stays for 7 day
 	}
 	cmd.Flags().StringSliceVar(&to, "to", nil, "oldest, newest, a time, date or age such as 2h, or offsets as [TOPIC:]PARTITION:OFFSET")
 	cmd.Flags().StringSliceVar(&skips, "skip", nil, "records to leave out, as [SOURCE/]TOPIC:PARTITION:OFFSETS such as orders:0:7+20-29; none forgets all skips")
+	cmd.Flags().BoolVar(&skipsFailing, "skip-failing", false, "find the records that fail in a format or an expression of SQL, and leave them out")
+	cmd.Flags().Int32Var(&most, "at-most", 100, "with --skip-failing: skip nothing if more records fail")
 	cmd.Flags().StringVar(&s.seek.Source, "source", "", "with --to: the table, operator or topic, if the job has several sources of Kafka")
 	cmd.Flags().BoolVar(&s.dry, "dry-run", false, "change nothing; only show what the seek would do")
 	cmd.Flags().BoolVar(&s.shows, "show", true, "first show what the seek does, which needs room for one more Flink")
-	cmd.Flags().BoolVar(&s.waits, "wait", true, "wait until the job has saved a snapshot after the seek")
+	cmd.Flags().BoolVar(&s.waits, "wait", true, "wait until the job has saved a snapshot after the seek, and behind each skipped record")
 	cmd.Flags().DurationVar(&s.timeout, "timeout", 10*time.Minute, "how long to wait for each of these two steps")
 	return cmd
+}
+
+func (s *seeking) checkFlags(skipsFailing bool, most int32, now time.Time) error {
+	ways := slices.DeleteFunc([]bool{s.seek.To != "", s.seek.Skips != "", skipsFailing}, func(isUsed bool) bool { return !isUsed })
+	switch faults := s.seek.Faults(now); {
+	case len(ways) != 1:
+		return usagef("use one of --to, --skip and --skip-failing")
+	case most < 1 || most > flink.MaxFailing:
+		return usagef("--at-most %d: must be from 1 to %d", most, flink.MaxFailing)
+	case !skipsFailing && s.cmd.Flags().Changed("at-most"):
+		return usagef("--at-most is only for --skip-failing")
+	case skipsFailing && (!s.shows || s.seek.Source != ""):
+		return usagef("--skip-failing first lists the records of all sources, so it takes neither --show=false nor --source")
+	case len(faults) > 0:
+		return usagef("--%s %q: %s", faults[0].Field, faults[0].Value, faults[0].Remedy)
+	case s.timeout <= 0:
+		return usagef("--timeout %s: must be greater than 0", s.timeout)
+	}
+	return nil
 }
 
 func (s *seeking) run() error {
@@ -98,7 +126,7 @@ func (s *seeking) run() error {
 	if !s.waits {
 		return nil
 	}
-	return s.poll(fmt.Sprintf("request %s, which is still open", request.ID), func() (bool, error) {
+	return s.poll(fmt.Sprintf("job/%s to get past request %s, which still counts", s.name, request.ID), func() (bool, error) {
 		j, err := s.job(s.cmd.Context(), s.name)
 		if err != nil {
 			return false, err
@@ -141,9 +169,18 @@ func (s *seeking) show() error {
 	if !check.GetPassed() {
 		return exitf(ExitUsage, "job/%s: %s", s.name, oneLine(check.GetMessage()))
 	}
+	isSearch := s.seek.Failing > 0
+	if isSearch {
+		if err := s.takeFailing(check.GetShown()); err != nil {
+			return err
+		}
+	}
 	say(s.cmd, "job/%s would %s", s.name, s.seek)
 	for line := range strings.Lines(check.GetReport()) {
 		say(s.cmd, "  %s", oneLine(strings.TrimSpace(line)))
+	}
+	if isSearch {
+		say(s.cmd, "  To skip: %s", s.seek.Skips)
 	}
 	if s.seek.To != "" {
 		if faults := (flink.Seek{To: check.GetShown()}).Faults(time.Now()); len(faults) == 0 {
@@ -155,22 +192,15 @@ func (s *seeking) show() error {
 	return nil
 }
 
-// tellOutcome reports whether there is no more to wait for. A request stays open if the job fails, since the next one builds on it.
-func (s *seeking) tellOutcome(j *flinkv1.Job, request flink.Intent) (bool, error) {
-	st := j.GetStatus()
-	isItsRun := st.GetRun() > request.AfterRun && st.GetRecordedRestart() >= request.ID.Restart
-	switch {
-	case request.Outcome == flink.IntentDone:
-		say(s.cmd, "job/%s has started with the seek, and has saved a snapshot", s.name)
-		s.sayWayBack(st.GetRestored().GetIntended())
-		return true, nil
-	case request.HasEnded():
-		say(s.cmd, "%s", inBlocks(j))
-		return true, exitf(ExitError, "request %s has ended, and the seek is not known to be done", request.ID)
-	case isItsRun && st.GetState() == string(flink.Failing) && st.GetSummary().GetNeedsPerson():
-		return true, exitf(ExitError, "job/%s fails again, and request %s stays open: see `waterwheel why %[1]s`", s.name, request.ID)
+// takeFailing turns the command into a skip of the records that its check has found.
+func (s *seeking) takeFailing(places string) error {
+	found := flink.Seek{Skips: places}
+	if count := found.CountSkips(); count < 1 || count > int64(s.seek.Failing) || strings.HasPrefix(places, flink.SkipNone+",") {
+		return exitf(ExitError, "job/%s: the list of the records that fail has not arrived. It is longer than %d bytes, or the cluster's owner keeps "+
+			"such texts in the cluster. Skip single records with --skip", s.name, flink.MaxSkipText)
 	}
-	return false, nil
+	s.seek = found
+	return nil
 }
 
 func (s *seeking) sayWayBack(snapshot string) {

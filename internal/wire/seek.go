@@ -10,12 +10,12 @@ func SeekToProto(s flink.Seek) *flinkv1.Seek {
 	if s == (flink.Seek{}) {
 		return nil
 	}
-	return flinkv1.Seek_builder{Source: s.Source, To: s.To, Skip: s.Skips}.Build()
+	return flinkv1.Seek_builder{Source: s.Source, To: s.To, Skip: s.Skips, Failing: s.Failing}.Build()
 }
 
 // SeekFromProto is the inverse of SeekToProto.
 func SeekFromProto(p *flinkv1.Seek) flink.Seek {
-	return flink.Seek{Source: p.GetSource(), To: p.GetTo(), Skips: p.GetSkip()}
+	return flink.Seek{Source: p.GetSource(), To: p.GetTo(), Skips: p.GetSkip(), Failing: p.GetFailing()}
 }
 
 func inputsToProto(all []flink.InputPast) (out []*flinkv1.InputPast) {

@@ -23,6 +23,9 @@ type Facts struct {
 	Failures int
 	Proven   flink.FailedRecord // zero: none is
 	Unsaved  string             // the records after its newest snapshot; empty: not known
+
+	MayCheck  bool // its spec lets a check run the program
+	HasOthers bool // it has failed at another record too, or was asked to skip one lately
 }
 
 // Explain adds the record or the range to the explanation of such a job.
@@ -40,8 +43,18 @@ func Explain(e flink.Explanation, f Facts) flink.Explanation {
 	return e
 }
 
+// listSkips has the usual choice first. A check can try only the formats and expressions of SQL.
 func (f Facts) listSkips() []flink.Remedy {
-	return []flink.Remedy{{Kind: flink.RemedySkipRecord, Target: f.Proven.Place}}
+	one := flink.Remedy{Kind: flink.RemedySkipRecord, Target: f.Proven.Place}
+	all := flink.Remedy{Kind: flink.RemedySkipFailing}
+	isTried := f.Proven.By == flink.ProvenByFormat || f.Proven.By == flink.ProvenByStep
+	switch {
+	case f.SQL == "" || !f.MayCheck || !isTried:
+		return []flink.Remedy{one}
+	case f.HasOthers:
+		return []flink.Remedy{all, one}
+	}
+	return []flink.Remedy{one, all}
 }
 
 func (f Facts) nameRecord() string {

@@ -746,12 +746,13 @@ func (b0 Intent_builder) Build() *Intent {
 // Seek moves a Kafka source of a job, or has single records left out. Set
 // either to or skip.
 type Seek struct {
-	state             protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Source string                 `protobuf:"bytes,1,opt,name=source"`
-	xxx_hidden_To     string                 `protobuf:"bytes,2,opt,name=to"`
-	xxx_hidden_Skip   string                 `protobuf:"bytes,3,opt,name=skip"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	state              protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Source  string                 `protobuf:"bytes,1,opt,name=source"`
+	xxx_hidden_To      string                 `protobuf:"bytes,2,opt,name=to"`
+	xxx_hidden_Skip    string                 `protobuf:"bytes,3,opt,name=skip"`
+	xxx_hidden_Failing int32                  `protobuf:"varint,10,opt,name=failing"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *Seek) Reset() {
@@ -800,6 +801,13 @@ func (x *Seek) GetSkip() string {
 	return ""
 }
 
+func (x *Seek) GetFailing() int32 {
+	if x != nil {
+		return x.xxx_hidden_Failing
+	}
+	return 0
+}
+
 func (x *Seek) SetSource(v string) {
 	x.xxx_hidden_Source = v
 }
@@ -810,6 +818,10 @@ func (x *Seek) SetTo(v string) {
 
 func (x *Seek) SetSkip(v string) {
 	x.xxx_hidden_Skip = v
+}
+
+func (x *Seek) SetFailing(v int32) {
+	x.xxx_hidden_Failing = v
 }
 
 type Seek_builder struct {
@@ -824,6 +836,8 @@ type Seek_builder struct {
 	// Records as [SOURCE/]TOPIC:PARTITION:OFFSETS, separated by commas, such as
 	// eu/orders:0:7+20-29. With none, the job forgets all its skips.
 	Skip string
+	// Only for ShowSeek, in place of all else: find the records that fail, and refuse if they are more than so many.
+	Failing int32
 }
 
 func (b0 Seek_builder) Build() *Seek {
@@ -833,6 +847,7 @@ func (b0 Seek_builder) Build() *Seek {
 	x.xxx_hidden_Source = b.Source
 	x.xxx_hidden_To = b.To
 	x.xxx_hidden_Skip = b.Skip
+	x.xxx_hidden_Failing = b.Failing
 	return m0
 }
 
@@ -1091,11 +1106,13 @@ const file_waterwheel_flink_v1_history_proto_rawDesc = "" +
 	"\tafter_run\x18\x0e \x01(\x05R\bafterRun\x12\x18\n" +
 	"\aoutcome\x18\x0f \x01(\tR\aoutcome\x127\n" +
 	"\tclosed_at\x18\x10 \x01(\v2\x1a.google.protobuf.TimestampR\bclosedAt\x12-\n" +
-	"\x04seek\x18\x12 \x01(\v2\x19.waterwheel.flink.v1.SeekR\x04seek\"B\n" +
+	"\x04seek\x18\x12 \x01(\v2\x19.waterwheel.flink.v1.SeekR\x04seek\"\\\n" +
 	"\x04Seek\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\tR\x02to\x12\x12\n" +
-	"\x04skip\x18\x03 \x01(\tR\x04skip\"\x92\x02\n" +
+	"\x04skip\x18\x03 \x01(\tR\x04skip\x12\x18\n" +
+	"\afailing\x18\n" +
+	" \x01(\x05R\afailing\"\x92\x02\n" +
 	"\n" +
 	"JobRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +

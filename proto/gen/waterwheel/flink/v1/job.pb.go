@@ -3354,6 +3354,7 @@ type JobStatus struct {
 	xxx_hidden_Nack                 *Nack                  `protobuf:"bytes,17,opt,name=nack"`
 	xxx_hidden_Gone                 bool                   `protobuf:"varint,18,opt,name=gone"`
 	xxx_hidden_RecordedRestart      int32                  `protobuf:"varint,19,opt,name=recorded_restart,json=recordedRestart"`
+	xxx_hidden_Skipping             string                 `protobuf:"bytes,68,opt,name=skipping"`
 	xxx_hidden_Inventory            *Inventory             `protobuf:"bytes,20,opt,name=inventory"`
 	xxx_hidden_Check                *SpecCheck             `protobuf:"bytes,21,opt,name=check"`
 	xxx_hidden_LastOutage           *durationpb.Duration   `protobuf:"bytes,22,opt,name=last_outage,json=lastOutage"`
@@ -3551,6 +3552,13 @@ func (x *JobStatus) GetRecordedRestart() int32 {
 		return x.xxx_hidden_RecordedRestart
 	}
 	return 0
+}
+
+func (x *JobStatus) GetSkipping() string {
+	if x != nil {
+		return x.xxx_hidden_Skipping
+	}
+	return ""
 }
 
 func (x *JobStatus) GetInventory() *Inventory {
@@ -3876,6 +3884,10 @@ func (x *JobStatus) SetGone(v bool) {
 
 func (x *JobStatus) SetRecordedRestart(v int32) {
 	x.xxx_hidden_RecordedRestart = v
+}
+
+func (x *JobStatus) SetSkipping(v string) {
+	x.xxx_hidden_Skipping = v
 }
 
 func (x *JobStatus) SetInventory(v *Inventory) {
@@ -4338,6 +4350,8 @@ type JobStatus_builder struct {
 	Gone bool
 	// The restart that the agent has recorded durably, as metadata.restart counts them.
 	RecordedRestart int32
+	// Ahead: it has yet to save a snapshot behind a record that it is to skip. Passed: it has. Empty: it skips none, or not known.
+	Skipping string
 	// Only between agent and hub: what is in the job's state storage. Absent: as told before.
 	Inventory *Inventory
 	// The last check of a spec beside the running job, as by `waterwheel diff --check`.
@@ -4430,6 +4444,7 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_Nack = b.Nack
 	x.xxx_hidden_Gone = b.Gone
 	x.xxx_hidden_RecordedRestart = b.RecordedRestart
+	x.xxx_hidden_Skipping = b.Skipping
 	x.xxx_hidden_Inventory = b.Inventory
 	x.xxx_hidden_Check = b.Check
 	x.xxx_hidden_LastOutage = b.LastOutage
@@ -11600,7 +11615,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xfc\x14\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x98\x15\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -11623,7 +11638,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05links\x18\x10 \x01(\v2\x1a.waterwheel.flink.v1.LinksR\x05links\x12-\n" +
 	"\x04nack\x18\x11 \x01(\v2\x19.waterwheel.flink.v1.NackR\x04nack\x12\x12\n" +
 	"\x04gone\x18\x12 \x01(\bR\x04gone\x12)\n" +
-	"\x10recorded_restart\x18\x13 \x01(\x05R\x0frecordedRestart\x12<\n" +
+	"\x10recorded_restart\x18\x13 \x01(\x05R\x0frecordedRestart\x12\x1a\n" +
+	"\bskipping\x18D \x01(\tR\bskipping\x12<\n" +
 	"\tinventory\x18\x14 \x01(\v2\x1e.waterwheel.flink.v1.InventoryR\tinventory\x124\n" +
 	"\x05check\x18\x15 \x01(\v2\x1e.waterwheel.flink.v1.SpecCheckR\x05check\x12:\n" +
 	"\vlast_outage\x18\x16 \x01(\v2\x19.google.protobuf.DurationR\n" +

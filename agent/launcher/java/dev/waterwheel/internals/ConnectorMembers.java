@@ -78,9 +78,10 @@ public final class ConnectorMembers {
             library(KAFKA_TABLE + "DynamicKafkaDeserializationSchema").field("upsertMode", STATE_CHECK);
     public static final DeclaredField STARTING_OFFSETS = KAFKA_SOURCE.field("startingOffsetsInitializer", SQL);
     public static final DeclaredField RECORD_FORMAT = KAFKA_SOURCE.field("deserializationSchema", SQL);
-    public static final DeclaredMethod DESERIALIZE = library(
-                    CONNECTOR + "kafka.source.reader.deserializer.KafkaRecordDeserializationSchema")
-            .method("deserialize", SQL);
+    private static final Owners FORMAT =
+            library(CONNECTOR + "kafka.source.reader.deserializer.KafkaRecordDeserializationSchema");
+    public static final DeclaredMethod DESERIALIZE = FORMAT.method("deserialize", SQL);
+    public static final DeclaredMethod OPEN_FORMAT = FORMAT.method("open", SOURCE_CHECK);
     public static final DeclaredMethod FROM_EARLIEST = OFFSETS.method("earliest()", SQL);
     public static final DeclaredMethod FROM_TIMESTAMP = OFFSETS.method("timestamp(long)", SQL);
 

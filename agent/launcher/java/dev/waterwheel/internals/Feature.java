@@ -61,7 +61,7 @@ public enum Feature {
             "connectors/kafka/PendingCommits",
             "state/PlainOptions",
             "state/Relocation"),
-    TRY("try", "Try", "TriedRows");
+    TRY("try", "Try", "TriedRows", "probe/StandInTask", "probe/StepChain");
 
     static final String LAUNCHER = "dev/waterwheel/launcher/";
     private static final String RUNNER = "dev/waterwheel/sql/";

@@ -52,6 +52,8 @@ public final class GraphMembers {
             flink(KRYO + "KryoSerializerSnapshotData").field("typeClass", STATE_CHECK);
 
     // Operators.
+    public static final DeclaredField TASK_ENVIRONMENT =
+            flink(STREAMING + "runtime.tasks.StreamTask").field("environment", TRY);
     private static final Owners COMMITTER = flink(STREAMING + "runtime.operators.sink.CommitterOperatorFactory");
     private static final Owners SOURCE_OPERATOR = flink(STREAMING + "api.operators.SourceOperatorFactory");
     private static final Owners WINDOW = flink(STREAMING + "runtime.operators.windowing.WindowOperator");

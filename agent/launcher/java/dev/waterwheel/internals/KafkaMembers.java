@@ -29,6 +29,10 @@ public final class KafkaMembers {
     public static final DeclaredMethod RECORD_TOPIC = RECORD.method("topic()", SOURCE_CHECK);
     public static final DeclaredMethod RECORD_PARTITION = RECORD.method("partition()", SOURCE_CHECK);
     public static final DeclaredMethod RECORD_OFFSET = RECORD.method("offset()", SOURCE_CHECK);
+    public static final DeclaredMethod RECORD_TIMESTAMP = RECORD.method("timestamp()", SOURCE_CHECK);
+    public static final DeclaredMethod PARTITIONS_FOR =
+            CONSUMER.method("partitionsFor(String, Duration)", SOURCE_CHECK);
+    public static final DeclaredMethod END_OFFSETS = CONSUMER.method("endOffsets(Collection, Duration)", SOURCE_CHECK);
     public static final DeclaredMethod SEEK = CONSUMER.method("seek(TopicPartition, long)", SOURCE_CHECK);
     public static final DeclaredMethod CONSUMER_POSITION =
             CONSUMER.method("position(TopicPartition, Duration)", SOURCE_CHECK);

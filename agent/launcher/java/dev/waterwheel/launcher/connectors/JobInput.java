@@ -164,6 +164,18 @@ public final class JobInput {
                 .map(reader -> new WatchedPast(reader.past, reader.prefix, run, checkpoints));
     }
 
+    /** The skipped records that a source has yet to pass. It is empty for a source that has never skipped one. */
+    Optional<Records> findSkips(StreamNode node) {
+        for (Reader reader : readers) {
+            if (reader.node == node && !reader.past.skipped.isEmpty()) {
+                Records ahead = reader.findSkipsAhead();
+                ahead.topics().stream().filter(topic -> !reader.mayRead(topic)).forEach(ahead::removeTopic);
+                return Optional.of(ahead);
+            }
+        }
+        return Optional.empty();
+    }
+
     /** Changes the sources in the graph as their pasts demand. */
     public void attach(Configuration config) {
         for (Reader reader : readers) {

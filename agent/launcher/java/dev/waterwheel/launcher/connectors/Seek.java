@@ -36,6 +36,9 @@ public final class Seek {
     /** A check is to answer with what the seek would do. */
     public final boolean isShown;
 
+    /** A check is to find at most so many records that fail; 0: it is not. */
+    public final int failing;
+
     /** The checkpoints of the job's last run that has saved, whose skips stay whatever it starts from; empty: none. */
     public final String newest;
 
@@ -56,6 +59,7 @@ public final class Seek {
         source = config.getString("waterwheel.seek.source", "");
         to = config.getString("waterwheel.seek.to", "");
         isShown = config.containsKey("waterwheel.seek.show");
+        failing = Integer.parseInt(config.getString("waterwheel.seek.failing", "0"));
         newest = config.getString("waterwheel.seek.newest", "");
         done = itemsOf(config.getString("waterwheel.seek.done", ""));
         List<String> all = itemsOf(config.getString("waterwheel.seek.skips", ""));
@@ -67,7 +71,7 @@ public final class Seek {
     }
 
     public boolean isAsked() {
-        return !to.isEmpty() || !skips.isEmpty();
+        return !to.isEmpty() || !skips.isEmpty() || failing > 0;
     }
 
     /** Answers with what it would do, and with the {@link #to} that does just that. Throws {@link SeekRefused}. */

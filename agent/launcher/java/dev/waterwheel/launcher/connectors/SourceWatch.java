@@ -3,6 +3,8 @@ package dev.waterwheel.launcher.connectors;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
+import dev.waterwheel.launcher.input.Records;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,6 +45,9 @@ public final class SourceWatch {
     /** By the ids of their operators. */
     private final Map<String, AskedSource> sources;
 
+    /** By the same ids: the skipped records that no checkpoint has passed yet. A source that skips none is left out. */
+    private final Map<String, Records> skipsAhead;
+
     private final WatchedJob job;
     private final Claims claims;
     private final Map<AskedSource, Thread> asking = new HashMap<>();
@@ -57,8 +62,14 @@ public final class SourceWatch {
     /** That the job has restored or completed; null: none. */
     private volatile CompletedCheckpoint newest;
 
-    private SourceWatch(Map<String, AskedSource> sources, WatchedJob job, Claims claims, boolean hasSavepoint) {
+    private SourceWatch(
+            Map<String, AskedSource> sources,
+            Map<String, Records> skipsAhead,
+            WatchedJob job,
+            Claims claims,
+            boolean hasSavepoint) {
         this.sources = sources;
+        this.skipsAhead = skipsAhead;
         this.job = job;
         this.claims = claims;
         hasAskedServers = claims.all.isEmpty() || sources.isEmpty();
@@ -107,7 +118,35 @@ public final class SourceWatch {
         sources.values().forEach(AskedSource::noteReport);
         List<Map<String, Object>> all = new ArrayList<>();
         sources.values().forEach(source -> all.add(source.facts()));
-        return Map.of("sources", all, "asking", isAsking, "watching", isWatching, "claims", claims.describe());
+        return Map.of(
+                "sources",
+                all,
+                "asking",
+                isAsking,
+                "watching",
+                isWatching,
+                "claims",
+                claims.describe(),
+                "skipping",
+                tellSkipping());
+    }
+
+    /** As flink.Status.Skipping. */
+    private String tellSkipping() {
+        if (skipsAhead.isEmpty()) {
+            return "";
+        }
+        Map<String, OperatorState> states = statesOf(newest);
+        try {
+            for (Map.Entry<String, Records> source : skipsAhead.entrySet()) {
+                if (!source.getValue().isEmpty()) {
+                    source.setValue(source.getValue().aheadOf(Connectors.readPositions(states.get(source.getKey()))));
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("It is not known yet whether the job has passed the records that it skips", e);
+        }
+        return skipsAhead.values().stream().allMatch(Records::isEmpty) ? "Passed" : "Ahead";
     }
 
     /** Takes a job before it starts. */
@@ -116,6 +155,7 @@ public final class SourceWatch {
         try {
             Map<Integer, byte[]> hashes = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
             Map<String, AskedSource> all = new LinkedHashMap<>();
+            Map<String, Records> skips = new HashMap<>();
             WatchedJob job = new WatchedJob(checkpoints, classes);
             for (StreamNode node : Outline.nodesOf(graph)) {
                 Connectors.askAboutParts(node, (connector, part) -> connector.watchPosition(part, job))
@@ -128,12 +168,14 @@ public final class SourceWatch {
                             source.tellUnknown(
                                     Unknown.UNCORRECTED,
                                     Uncorrected.findIn(node).isPresent());
-                            all.put(node.getUserHash() == null ? id : node.getUserHash(), source);
+                            String savedId = node.getUserHash() == null ? id : node.getUserHash();
+                            all.put(savedId, source);
+                            input.findSkips(node).ifPresent(records -> skips.put(savedId, records));
                         });
             }
             boolean hasSavepoint =
                     SavepointRestoreSettings.fromConfiguration(config).restoreSavepoint();
-            OF_JOBS.putIfAbsent(JobIds.idOf(config), new SourceWatch(all, job, Claims.of(graph), hasSavepoint));
+            OF_JOBS.putIfAbsent(JobIds.idOf(config), new SourceWatch(all, skips, job, Claims.of(graph), hasSavepoint));
         } catch (RuntimeException | LinkageError e) {
             LOG.warn("It will not be known whether the sources of this job still have their positions", e);
         }

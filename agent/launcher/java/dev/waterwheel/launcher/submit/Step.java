@@ -8,6 +8,7 @@ import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
 import dev.waterwheel.launcher.connectors.Claims;
 import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.connectors.FailingRecords;
 import dev.waterwheel.launcher.connectors.JobInput;
 import dev.waterwheel.launcher.connectors.Seek;
 import dev.waterwheel.launcher.connectors.SourceWatch;
@@ -167,7 +168,8 @@ public enum Step {
             JobInput input = new JobInput(job.graph, job.snapshot, job.classes);
             input.findStates(job.guard.savedIds);
             input.inherit(seek.newest, Map.of());
-            Map<String, Object> answer = seek.check(input);
+            Map<String, Object> answer =
+                    seek.failing > 0 ? FailingRecords.find(input, seek.failing, job.classes) : seek.check(input);
             if (seek.isShown) {
                 job.answerWith(answer);
             }

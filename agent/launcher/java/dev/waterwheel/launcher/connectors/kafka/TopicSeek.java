@@ -13,6 +13,7 @@ import dev.waterwheel.launcher.input.Place;
 import dev.waterwheel.launcher.input.Records;
 import dev.waterwheel.launcher.tool.Digest;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
+import org.apache.flink.api.common.serialization.DeserializationSchema.InitializationContext;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.OperatorState;
 import org.apache.flink.util.InstantiationUtil;
@@ -98,6 +100,19 @@ final class TopicSeek implements MovableSource {
             throw mayNotExist ? new SeekRefused(e.getMessage() + ". The source has read the partitions " + known) : e;
         }
         return SeekPlan.describeSkips(records, partitions);
+    }
+
+    @Override
+    public List<String> readRecords(
+            Set<String> read,
+            Map<String, Long> positions,
+            InitializationContext task,
+            Instant deadline,
+            Visitor visitor)
+            throws Exception {
+        try (TopicSearch search = new TopicSearch(source, task)) {
+            return search.read(read, positions, deadline, visitor);
+        }
     }
 
     @Override

@@ -221,7 +221,7 @@ final class TopicSource extends AskedSource {
         return ranges;
     }
 
-    private static String nameRange(String topic, int partition, long from, long end) {
+    static String nameRange(String topic, int partition, long from, long end) {
         return "topic " + topic + ", partition " + partition + ", offsets " + from + " to " + (end - 1);
     }
 

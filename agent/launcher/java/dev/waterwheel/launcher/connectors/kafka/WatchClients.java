@@ -54,7 +54,7 @@ final class WatchClients implements AutoCloseable {
     }
 
     /** A client with these settings commits nothing, creates no topic, and never jumps over deleted offsets. */
-    private static Properties withoutGroup(Properties ofSource) {
+    static Properties withoutGroup(Properties ofSource) {
         Properties own = new Properties();
         own.putAll(ofSource);
         own.keySet()
