@@ -88,14 +88,21 @@ func QuoteOf(c flink.Cause, where Where) flink.Quote {
 	return q
 }
 
+// namelessSink is what Flink calls a sink whose connector does not pass on the name of its table, as upsert-kafka.
+const namelessSink = "Sink: Writer"
+
 // placeOf is the table or else the task that failed; empty: neither is known.
 func placeOf(c flink.Cause) string {
-	if tables := tablesOf(c); strings.Contains(tables, ", ") {
-		return "one of the tables " + tables
-	} else if tables != "" {
-		return "table " + tables
+	tables, orOther := tablesOf(c), ""
+	if strings.Contains(c.Task, namelessSink) {
+		orOther = " or another sink"
 	}
-	if c.Task != "" && c.By == flink.ByJob {
+	switch {
+	case strings.Contains(tables, ", "):
+		return "one of the tables " + tables + orOther
+	case tables != "":
+		return "table " + tables + orOther
+	case c.Task != "" && c.By == flink.ByJob:
 		return `task "` + clip(c.Task, maxContext) + `"`
 	}
 	return ""

@@ -13,6 +13,7 @@ func TestContextNamesTheTableAndTheOuterMessage(t *testing.T) {
 		{"a.B: no", "", ""},
 		{"a.B: no\n\tat org.apache.flink.streaming.api.X.y(X.java:1)", "count -> Sink: print (2/2) - execution #1", `in task "count -> Sink: print": `},
 		{"a.B: no", "Source: src[1] -> Calc[2] -> dst[3]: Writer -> dst[3]: Committer (1/1)", "at one of the tables src, dst: "},
+		{"a.B: no", "dst[3]: Writer or Sink: Writer", "at table dst or another sink: "},
 		{"a.JobException: Recovery is suppressed by X < a.B: Failed to deserialize record < c.D: no", "", "Failed to deserialize record: "},
 		{"java.lang.RuntimeException: c.D: no < c.D: no", "", ""},
 		{source + "c.D: no", "", "Failed to deserialize consumer record: "},
