@@ -56,7 +56,7 @@ func manual() string {
 	for _, s := range situations {
 		var commands []string
 		for _, kind := range s.Remedies {
-			command := strings.NewReplacer("TARGET", "SNAPSHOT", " --id ID --state STATE", "").Replace(forms[kind].Command)
+			command := strings.NewReplacer("--skip TARGET", "--skip RECORD", "TARGET", "SNAPSHOT", " --id ID --state STATE", "").Replace(forms[kind].Command)
 			if kind != flink.RemedyRestartFromSnapshot {
 				commands = append(commands, "`"+command+"`")
 			}
