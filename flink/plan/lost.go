@@ -46,7 +46,7 @@ func refuseLostState(p *pass, n *RunRecord) *Plan {
 	p.refuse(nil, stateRefused, ofLostState(n))
 	if !p.tunes(n) { // else no spec has the change
 		p.offer(n.Graph.Change, n.Generation)
-		p.m.Refused.Verdict = n.Graph.Verdict
+		p.explainRefusal(n.Graph.Verdict)
 	}
 	p.dropNext()
 	return again

@@ -36,6 +36,9 @@ func (p *ledger) offer(change flink.RefusedChange, generation int32) {
 	}
 }
 
+// explainRefusal adds to the refusal that was just recorded what its version would do with the job's state.
+func (p *ledger) explainRefusal(v *flink.StateVerdict) { p.m.Refused.Verdict = v }
+
 // refusedChange is the change that a status offers to allow. One that reports work under way offers none.
 func (p *facts) refusedChange(sit Situation, st flink.JobState) flink.RefusedChange {
 	waitsForPerson := sit == PreflightRefused || sit == StartImpossible && st == flink.Failed
@@ -87,7 +90,7 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	}
 	p.refuse(c, reason, followedBy(about, p.ownStateStays(c)))
 	p.offer(change, c.Generation)
-	p.m.Refused.Verdict = d.Verdict
+	p.explainRefusal(d.Verdict)
 	return p.impossible()
 }
 
