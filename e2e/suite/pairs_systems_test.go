@@ -52,6 +52,7 @@ func startPairSystems(t *testing.T, env *framework.Env, plan pairs.Job, uri stri
 	if plan.Has(pairs.FromCapture) || plan.Has(pairs.ToJDBC) {
 		s.database = postgres.Start(t)
 		s.addresses.PostgresPort = s.database.Port
+		env.RunWith(t, postgres.Password, "secret", "set", "db-password")
 		s.database.Run(t, `CREATE TABLE from_capture (id BIGINT PRIMARY KEY, k TEXT, v BIGINT); ALTER TABLE from_capture REPLICA IDENTITY FULL;
 CREATE PUBLICATION dbz_publication FOR TABLE from_capture; CREATE TABLE to_jdbc (k TEXT PRIMARY KEY, c BIGINT, s BIGINT, m BIGINT)`)
 	}

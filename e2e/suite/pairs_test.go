@@ -119,6 +119,9 @@ func (j *pairJob) writeManifest(t *testing.T, more ...pairs.Item) string {
 		"cluster": j.Spec.Cluster, "flinkVersion": flinkVersion, "connectors": j.plan.Connectors(), "parallelism": j.Spec.Parallelism,
 		"javaOptions": j.Spec.JavaOptions, "flinkConfiguration": options,
 	}
+	if j.systems.database != nil {
+		spec["env"] = []map[string]string{{"name": pairs.PasswordVariable, "sealed": "db-password"}}
+	}
 	if !j.version.Fails {
 		spec["settle"] = j.Spec.Settle
 	}

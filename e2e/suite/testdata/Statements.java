@@ -11,7 +11,7 @@ public class Statements {
             if (statement.startsWith("INSERT")) {
                 inserts.addInsertSql(statement);
             } else {
-                tables.executeSql(statement);
+                tables.executeSql(statement.replace("$(POSTGRES_PASSWORD)", System.getenv().getOrDefault("POSTGRES_PASSWORD", "")));
             }
         }
         inserts.execute();

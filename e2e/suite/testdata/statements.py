@@ -1,4 +1,5 @@
 """A program of the Table API with a function in Python. Its arguments are statements, whose INSERTs become one job."""
+import os
 import sys
 
 from pyflink.datastream import StreamExecutionEnvironment
@@ -12,5 +13,5 @@ for statement in sys.argv[1:]:
     if statement.startswith("INSERT"):
         inserts.add_insert_sql(statement)
     else:
-        tables.execute_sql(statement)
+        tables.execute_sql(statement.replace("$(POSTGRES_PASSWORD)", os.environ.get("POSTGRES_PASSWORD", "")))
 inserts.execute()

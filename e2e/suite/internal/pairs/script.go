@@ -19,7 +19,7 @@ type Systems struct {
 	Dir                 string // URI below which the files are
 }
 
-// The variables in a job's SQL, which the agent fills in.
+// The variables in a job's SQL, which the agent or the program fills in.
 const (
 	TermVariable     = "WATERWHEEL_TERM"
 	PasswordVariable = "POSTGRES_PASSWORD"
