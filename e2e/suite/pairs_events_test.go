@@ -19,7 +19,7 @@ import (
 
 // pairEvents do what the job's owner does. Each returns when the job works again.
 var pairEvents = map[pairs.Item]func(*pairJob, *testing.T){
-	pairs.Skip:       (*pairJob).skip,
+	pairs.SkipRecord: (*pairJob).skip,
 	pairs.Seek:       (*pairJob).seek,
 	pairs.Replay:     (*pairJob).replay,
 	pairs.Edit:       (*pairJob).edit,

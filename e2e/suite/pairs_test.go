@@ -3,6 +3,7 @@
 package suite
 
 import (
+	"context"
 	_ "embed"
 	"encoding/json"
 	"fmt"
@@ -220,16 +221,19 @@ func (j *pairJob) checkTables(t *testing.T, after pairs.Item) {
 
 // checkBatches proves that the delay has taken part, or that the job names the reason why it cannot.
 func (j *pairJob) checkBatches(t *testing.T, after pairs.Item) {
-	_, rules, err := j.Speed(t.Context())
-	framework.Must(t, err)
+	var rules []string
+	framework.Eventually(t, "the rules of the run", func(ctx context.Context) (err error) {
+		_, rules, err = j.Speed(ctx)
+		return framework.Unless(len(rules) > 0, err, "it has reported none")
+	})
 	want := []string{"mini-batch"}
 	if !j.plan.HasBatches() {
-		want = []string{"no-mini-batch:midway", "no-mini-batch:deletions"}
+		want = []string{"no-mini-batch:midway", "no-mini-batch:deletions", "no-mini-batch:time"}
 	}
 	if after == pairs.Replay && (j.plan.Has(pairs.FromUpserts) || !j.plan.HasBatches()) {
 		want = append(want, "no-mini-batch:replay")
 	}
 	if !slices.ContainsFunc(rules, func(rule string) bool { return slices.Contains(want, rule) }) {
-		t.Errorf("after the %s, the run has the rules %v, want one of %v", after, rules, want)
+		t.Fatalf("after the %s, the run has the rules %v, want one of %v", after, rules, want)
 	}
 }

@@ -40,24 +40,25 @@ type Job struct {
 
 var onKafka = []Item{FromKafka, ToTransactions, ToUpserts}
 
-// Jobs cover each pair. Each program passes each event, so only one of these long jobs has the connectors that start slowly.
+// Jobs cover each pair. Each program passes each event, and these three long jobs divide the other traits among them.
+// The connectors that turn the delay off are not in the long job of SQL.
 var Jobs = []Job{
 	{
-		Name: "sql", Traits: slices.Concat([]Item{SQL, Delay, Standby, RocksDB}, appending, copySinks, totalsSinks),
+		Name: "sql", Traits: slices.Concat([]Item{SQL, Delay, Standby, RocksDB}, appending, copySinks, []Item{ToUpserts, ToJDBC}),
 		// Only the second replay shows whether the job has remembered its skip and its seek through all other events.
-		Events: []Item{Skip, Seek, Replay, Edit, Rescale, Rollback, Suspension, Move, Failover, Undelete, Replay, Kill, Export},
+		Events: []Item{SkipRecord, Seek, Replay, Edit, Rescale, Rollback, Suspension, Move, Failover, Undelete, Replay, Kill, Export},
 	},
 	{
 		Name: "jar", Traits: slices.Concat([]Item{Jar, Shared, LastState}, onKafka), Asks: []Item{Delay, Standby, Replay},
-		Events: []Item{Seek, Skip, Edit, Rollback, Rescale, Move, Failover, Undelete, Kill, Suspension, Export},
+		Events: []Item{Seek, SkipRecord, Edit, Rollback, Rescale, Move, Failover, Undelete, Kill, Suspension, Export},
 	},
 	{
-		Name: "python", Traits: slices.Concat([]Item{Python, Cold}, onKafka, changing), Asks: []Item{Delay, Shared, Replay},
-		Events: []Item{Skip, Seek, Edit, Undelete, Move, Failover, Suspension, Rescale, Kill, Rollback, Export},
+		Name: "python", Traits: slices.Concat([]Item{Python, Cold, ToLake}, onKafka, changing), Asks: []Item{Delay, Shared, Replay},
+		Events: []Item{SkipRecord, Seek, Edit, Undelete, Move, Failover, Suspension, Rescale, Kill, Rollback, Export},
 	},
 	{
 		Name: "shared-sql", Traits: slices.Concat([]Item{SQL, Delay, Shared, RocksDB, LastState, Cold}, connectors),
-		Events: []Item{Replay, Skip, Seek},
+		Events: []Item{Replay, SkipRecord, Seek},
 	},
 	{Name: "shared-delay", Traits: slices.Concat([]Item{SQL, Delay, Shared, LastState, Cold, FromUpserts}, onKafka), Events: []Item{Kill}},
 	{Name: "wide-jar", Traits: slices.Concat([]Item{Jar, Standby, RocksDB, Cold}, connectors), Events: []Item{Edit}},
@@ -95,7 +96,7 @@ func (j Job) among(kinds []Item) []Item {
 // HasBatches reports whether the job's delay must take effect. Totals of upserts get batches only if their sinks have transactions.
 func (j Job) HasBatches() bool {
 	isDeclined := slices.ContainsFunc(Declined, func(p Pair) bool { return j.Has(p[1]) })
-	mayKeepDeletedKeys := j.Has(FromUpserts) && (j.Has(ToJDBC) || j.Has(ToLake))
+	mayKeepDeletedKeys := j.Has(FromUpserts) && j.Has(ToJDBC)
 	return j.Has(Delay) && !isDeclined && !mayKeepDeletedKeys
 }
 

@@ -47,8 +47,8 @@ func TestEventsMeetOnlyWhileTheFirstMatters(t *testing.T) {
 		events string
 		want   []Pair
 	}{
-		{"skip kill edit replay", []Pair{{Skip, Replay}}},
-		{"replay skip", []Pair{{Replay, Skip}}},
+		{"skip kill edit replay", []Pair{{SkipRecord, Replay}}},
+		{"replay skip", []Pair{{Replay, SkipRecord}}},
 		{"move replay", nil},
 		{"kill suspension export", []Pair{{Suspension, Export}}},
 		{"edit move undelete kill", []Pair{{Edit, Kill}, {Undelete, Kill}}},

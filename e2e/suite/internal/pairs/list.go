@@ -33,7 +33,7 @@ const (
 
 // The events.
 const (
-	Skip       Item = "skip"
+	SkipRecord Item = "skip"
 	Seek       Item = "seek" // forward in one partition, and back in the other
 	Replay     Item = "replay"
 	Edit       Item = "edit"
@@ -58,7 +58,7 @@ var (
 	traits      = slices.Concat(programs, []Item{Delay, Shared, Standby, RocksDB, LastState, Cold}, connectors)
 
 	// remembered events change what the job has read. Each other event must respect that, so it has to come after them.
-	remembered = []Item{Skip, Seek, Replay}
+	remembered = []Item{SkipRecord, Seek, Replay}
 	// lasting events leave the job with another version, size, term or uid.
 	lasting = []Item{Edit, Rescale, Move, Failover, Undelete}
 	// passing events leave only a run, so they matter only to the next event. After an export there is none.
@@ -87,4 +87,4 @@ var Refused = map[Pair][]string{
 }
 
 // Declined has the pairs in which the job runs without its delay, and says why. They count as refused.
-var Declined = []Pair{{Delay, FromChanges}, {Delay, FromCapture}}
+var Declined = []Pair{{Delay, FromChanges}, {Delay, FromCapture}, {Delay, ToLake}}

@@ -57,7 +57,7 @@ var verbsOfTheHub = account{
 // A flag of a listed command needs its own name here, unless it is among flagsOfAnyCommand.
 var commandsOfTheClient = account{
 	listed: map[Item]string{
-		Skip:       "seek --skip",
+		SkipRecord: "seek --skip",
 		Seek:       "seek, seek --to, seek --source",
 		Replay:     "allow-change, allow-change --id, allow-change --state, allow-change --lose-history",
 		Edit:       "apply",
