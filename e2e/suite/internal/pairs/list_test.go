@@ -69,8 +69,9 @@ var commandsOfTheClient = account{
 		Export:     "snapshot export, snapshot export --plain, snapshot export --to",
 	},
 	excused: map[string]string{
-		"it is an edit by another way": "edit, secret set, rollout, decisions, rollback --to",
-		"it is a move by another way":  "drain, rebalance, move --cancel, undelete --cluster",
+		"it is an edit by another way":                                                   "edit, secret set, rollout, decisions, rollback --to",
+		"it finds records, and is then a skip of them":                                   "seek --skip-failing, seek --at-most",
+		"it is a move by another way":                                                    "drain, rebalance, move --cancel, undelete --cluster",
 		"it is an edit or a kill, or gives up state on purpose; the simulation draws it": "restart, withdraw, delete --policy, allow-change --since",
 		"it takes or deletes snapshots that no run starts from":                          "snapshot create, snapshot delete, snapshot prune",
 		"it only chooses jobs, or what is shown beforehand": "apply --check, apply --prune, delete --ignore-not-found, undelete --uid, " +
