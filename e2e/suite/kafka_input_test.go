@@ -120,7 +120,9 @@ func TestKafkaASourceThatWasMovedBackContinuesAtTheOldestRecord(t *testing.T) {
 
 func TestKafkaATopicIsKnownToAJobThatStopsAtOnce(t *testing.T) {
 	env := setup(t)
-	broker := startKafka(t, env, kafka.Options{Topics: []string{"notes"}})
+	broker := startKafka(t, env, kafka.Options{})
+	_, err := broker.Admin.CreateTopic(t.Context(), 1, 1, nil, "notes")
+	framework.Must(t, err)
 	broker.Send(t, "notes", `{"n":1}`)
 	broker.Send(t, "notes", `{"n":2}`)
 	deleteBefore(t, broker, "notes", 1)
@@ -130,7 +132,6 @@ func TestKafkaATopicIsKnownToAJobThatStopsAtOnce(t *testing.T) {
 	waitPrinted(t, env, job, "+I[2]")
 	env.Run(t, "suspend", job.Name, "--wait", timeout)
 	createTopicAgain(t, broker, "notes", `{"n":3}`)
-	broker.Send(t, "notes", `{"n":4}`)
 	env.Run(t, "resume", job.Name, "--wait", timeout)
 	job.WaitWhy(t, "topic notes had been deleted and created again")
 	waitDescribed(t, env, job, "It began midway")
