@@ -62,7 +62,8 @@ INSERT INTO totals SELECT k, SUM(v)` + aggregate + ` FROM (SELECT * FROM ` + eur
 	says(t, string(script), "-- Source eu leaves these records out. Without this state, plain Flink reads them: pay:0:3\n")
 	env.Run(t, "resume", job.Name, "--wait", timeout)
 	expect(`"t":244`)
-	env.Run(t, "move", job.Name, "--to", env.Clusters[1], timeout)
+	job.Spec.Cluster = env.Clusters[1]
+	env.Run(t, "move", job.Name, "--to", job.Spec.Cluster, timeout)
 	waitDescribed(t, env, job, "1 record skipped, also in a replay: eu/pay:0:3", "3 records skipped, also in a replay: us/pay:0:4-6")
 
 	job.Spec.SQL = statements("europe", ", largest INT", ", MAX(v)")
