@@ -35,4 +35,8 @@ func TestARecordIsProvenByTheLauncherOrByAPlainStack(t *testing.T) {
 			t.Errorf("%s: the task is %q", stack, got.Task)
 		}
 	}
+	const ofJar = "Source: sales -> Map"
+	if got := failure.OfJob("dev.waterwheel.launcher.RecordFailed: record sales:0:5, proven by step\nCaused by: a.B: no", ofJar); got.Task != ofJar {
+		t.Errorf("a step of a jar has failed, but the task is %q", got.Task)
+	}
 }

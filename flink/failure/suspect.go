@@ -18,7 +18,7 @@ func narrowTask(task, stack string, record flink.FailedRecord) string {
 	switch {
 	case matchesText(sinkFrames, stack):
 		return SinksIn(task)
-	case record.IsProven():
+	case record.By == flink.ProvenByFormat, record.IsProven() && record.Lines != "": // the lines name the step
 		source, _, _ := strings.Cut(task, " -> ")
 		return source
 	}
