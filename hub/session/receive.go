@@ -296,7 +296,7 @@ func trim(st *flink.Status) {
 	shorten((*string)(&st.State), &st.Situation, &st.Message, &st.Flink.JobID, &st.Flink.State, &st.Flink.Version,
 		&st.Snapshot.Path, &st.Snapshot.Kind, &st.Restored.Intended, &st.Restored.Actual,
 		&st.Links.FlinkUI, &st.Links.CheckpointsDir, &st.Links.SavepointsDir, &st.Inventory.Trouble, &st.Check.ID, &st.Check.Message)
-	shorten(&st.Flink.Image, &st.Flink.ImageDigest, (*string)(&st.Flink.FeaturesOff), &st.Flink.Speed, &st.Outdated.Image)
+	shorten(&st.Flink.Image, &st.Flink.ImageDigest, (*string)(&st.Flink.FeaturesOff), &st.Flink.Speed, &st.Outdated.Image, &st.Skipping)
 	shorten(&st.RefusedChange.ID, &st.RefusedChange.Operators, &st.Check.RefusedChange.ID, &st.Check.RefusedChange.Operators)
 	shorten(&st.RefusedChange.ReplayNotes, &st.Check.RefusedChange.ReplayNotes, &st.Replay.Progress.ID, &st.Replay.FromNowOn, &st.Replay.Obstacle)
 	shorten(&st.RefusedChange.ReplayLoses, &st.Check.RefusedChange.ReplayLoses, &st.Replay.Lacks)

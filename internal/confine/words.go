@@ -75,6 +75,7 @@ func (f *Filter) Status(uid string, st flink.Status) flink.Status {
 	st.Flink.FeaturesOff, st.Flink.Speed = st.Flink.FeaturesOff.Known(), speed.Known(st.Flink.Speed)
 	st.Links.FlinkUI, st.Links.Logs = "", nil
 	st.Snapshot.Kind = oneOf(st.Snapshot.Kind, flink.KindCheckpoint, flink.KindSavepoint)
+	st.Skipping = oneOf(st.Skipping, flink.SkipsAhead, flink.SkipsPassed)
 	withholdOtherIDs(&st.RefusedChange.ID, &st.Check.RefusedChange.ID, &st.Replay.Progress.ID)
 	st.History = historyOf(st.History)
 	st.Verdict = outcomeOf(st.Verdict)
