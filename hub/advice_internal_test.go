@@ -17,7 +17,10 @@ import (
 
 var cannotStart = flink.Status{State: flink.Failed, Message: "Cannot start: no such class. Change the spec or run `waterwheel restart`"}
 
-const failOver = "failover eu-1 --to eu-2 --confirm-it-is-down"
+const (
+	failOver  = "failover eu-1 --to eu-2 --confirm-it-is-down"
+	badRecord = "clicks:0:7"
+)
 
 // stages are the states of a job at the hub. Each is reached from an earlier one.
 var stages = map[string]struct {
@@ -135,6 +138,9 @@ func reportOf(situation string, state flink.JobState, reason string, remedies ..
 		if kind == flink.RemedyRestartFromSnapshot {
 			st.Explanation.Remedies[i].Target = otherSnapshot
 		}
+		if kind == flink.RemedySkipRecord {
+			st.Explanation.Remedies[i].Target = badRecord
+		}
 	}
 	st.Conditions = []flink.Condition{{Type: flink.ConditionReady, Status: flink.False, Reason: reason}}
 	st.Transitions = []flink.Transition{{Message: cannotStart.Message}}
@@ -165,6 +171,17 @@ func (a advice) attempt(command string, st flink.Status) (code int, out string) 
 	return code, out
 }
 
+// attemptSkip has the hub take both steps of a skip: the check, which no agent answers here, and the request.
+func (a advice) attemptSkip(_ string, st flink.Status) (code int, out string) {
+	const skip = "seek clicks --skip " + badRecord
+	code, out = a.attempt(skip+" --timeout 1ms", st)
+	if code != cli.ExitTimeout {
+		return code, out
+	}
+
+	return a.attempt(skip+" --show=false --wait=false", st)
+}
+
 func (a advice) follow(printed string, st flink.Status) {
 	for _, command := range commandsIn(printed) {
 		if command == "edit clicks" {
@@ -178,7 +195,11 @@ func (a advice) follow(printed string, st flink.Status) {
 			continue
 		}
 		a.tried[key] = true
-		code, out := a.attempt(command, st)
+		attempt := a.attempt
+		if strings.HasPrefix(command, "seek") {
+			attempt = a.attemptSkip
+		}
+		code, out := attempt(command, st)
 		if showsPlan := strings.Contains(out, "nothing was done: add --confirm-it-is-down"); code != cli.ExitOK && !showsPlan {
 			a.t.Errorf("%s, %s: `waterwheel %s` exits %d: %sIt is advised by:\n%s", a.name, st.Situation, command, code, out, printed)
 		}

@@ -23,6 +23,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/hub/session"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/cli"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/nettest"
 	"github.com/waterwheel-io/waterwheel/internal/telemetry"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -66,6 +67,8 @@ func withFixture(t *testing.T, test func(*fixture)) {
 
 			return session.Live{Up: true, LastSeen: time.Now()}
 		}
+		service, _ := f.hub.fleet.Jobs.(*jobs.Service)
+		service.Presence = func(cluster string) jobs.Presence { return jobs.Presence{Disconnected: !isLive(f.hub.live(cluster))} }
 		ended := make(chan error)
 		go func() { ended <- f.hub.Run(t.Context()) }()
 		t.Cleanup(func() { f.check(<-ended) })
@@ -178,7 +181,7 @@ func (f *fixture) says(cluster string, st flink.Status) {
 	f.t.Helper()
 	o := f.order(cluster)
 	st.Term, st.RecordedGeneration, st.ObservedGeneration, st.RecordedRestart = o.Term, o.Generation, o.Generation, o.Restart
-	f.check(f.hub.store.PutStatuses(f.t.Context(), cluster, []store.StatusRow{{JobUID: o.UID, Status: st}}, false))
+	f.check(f.hub.store.PutStatuses(f.t.Context(), cluster, []store.StatusRow{{JobUID: o.UID, Status: st, Features: feed.Seeks}}, false))
 }
 
 // step lets the hub take the next step of a move.

@@ -186,6 +186,11 @@ func (f *Facts) isChangeable() bool {
 
 func (f *Facts) isRestartable() bool { return f.accepts().Restart }
 
+// canSeek is false during a failover, which takes a restart. A seek begins with a check, so its cluster must be connected.
+func (f *Facts) canSeek() bool {
+	return f.isRestartable() && f.isChangeable() && f.Cluster.Freshness == Live
+}
+
 // knowsNewestOrder reports whether the agent has recorded the newest spec and the last restart.
 func (f *Facts) knowsNewestOrder() bool {
 	return f.Status.RecordedGeneration >= f.Job.Generation && f.Status.RecordedRestart >= f.Job.Restart

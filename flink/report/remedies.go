@@ -123,8 +123,10 @@ func (f *Facts) allowed(remedies []flink.Remedy) []flink.Remedy {
 		case r.Kind == flink.RemedyDeleteUnsaved:
 			return !f.Job.Deleting || f.Cluster.Freshness == Frozen
 		case r.Kind == flink.RemedySkipRecord:
-			return !f.isRestartable() || !flink.IsPlace(r.Target)
-		case r.Kind == flink.RemedySkipFailing, forms[r.Kind].Action == "restart":
+			return !f.canSeek() || !flink.IsPlace(r.Target)
+		case r.Kind == flink.RemedySkipFailing:
+			return !f.canSeek()
+		case forms[r.Kind].Action == "restart":
 			return !f.isRestartable()
 		}
 		return true
