@@ -124,7 +124,11 @@ func (j Job) writeTotals(v Version) (all []string) {
 func (j Job) unite(columns string, kinds []Item) string {
 	var reads []string
 	for _, source := range j.among(kinds) {
-		reads = append(reads, fmt.Sprintf("SELECT %s FROM %s", columns, source.Table()))
+		read := fmt.Sprintf("SELECT %s FROM %s", columns, source.Table())
+		if source == FromFiles { // Statements that read different columns of one file are not proven to fit a delay.
+			read += " WHERE id IS NOT NULL OR k IS NOT NULL OR v IS NOT NULL"
+		}
+		reads = append(reads, read)
 	}
 	return strings.Join(reads, " UNION ALL ")
 }
