@@ -45,7 +45,7 @@ func (a exceptionsAnswer) tell(job *flink.JobObserved, vertices verticesAnswer) 
 	if isLastUntold {
 		excused++
 	}
-	job.Restarts = max(job.Restarts-int32(excused), 0) //nolint:gosec // An answer has a limit of size.
+	job.Restarts = max(job.Restarts-int32(excused), 0)
 	job.Cause = failures.newest(vertices)
 }
 

@@ -129,7 +129,7 @@ func (s *pairSystems) writeBatch(ctx context.Context) error {
 }
 
 func encodeRow(row *pairs.Row) []byte {
-	text, _ := json.Marshal(row) //nolint:errchkjson // numbers and strings always encode
+	text, _ := json.Marshal(row)
 	return text
 }
 
@@ -163,7 +163,7 @@ func writeAsRecord(c pairs.Change) *kgo.Record {
 
 // compareWith returns a check of all sinks. It ends the test if plain Flink ends.
 func (s *pairSystems) compareWith(t *testing.T, v pairs.Version, plainEnded <-chan struct{}) func(context.Context) error {
-	return func(ctx context.Context) error {
+	return func(context.Context) error {
 		select {
 		case <-plainEnded:
 			t.Fatal("plain Flink has ended")

@@ -148,6 +148,7 @@ func (j *pairJob) writeManifest(t *testing.T, more ...pairs.Item) string {
 			spec["upgradeMode"] = "last-state"
 		case pairs.Cold:
 			spec["switch"] = "cold"
+		default: // The statements have the sources and sinks.
 		}
 	}
 	manifest, err := json.Marshal(map[string]any{"apiVersion": "waterwheel.dev/v1", "kind": "Job", "metadata": map[string]string{"name": j.Name}, "spec": spec})
