@@ -174,8 +174,8 @@ final class GraphReader {
     /** Returns a text such as "Job.java:42, after Filter at Job.java:40". */
     private String findWhereabouts(StreamNode node, SourceLines lines) {
         Operator operator = read.get(node.getId());
-        if (operator.table) { // the planner has named the steps before it, so only its sources tell a person where it
-            // is
+        if (operator.table) {
+            // The planner has named the steps before it, so only its sources tell a person where it is.
             return operator.upstream.stream()
                     .filter(input -> input.role == Role.SOURCE)
                     .map(source -> "after " + source.label)
