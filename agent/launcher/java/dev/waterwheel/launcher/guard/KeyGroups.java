@@ -12,6 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.runtime.checkpoint.OperatorState;
@@ -60,6 +62,35 @@ public final class KeyGroups {
     /** Takes the max parallelism in a snapshot, by the ids of operators. */
     static void continueFrom(StreamGraph graph, Map<String, Integer> saved) {
         set(graph, OURS.stream().filter(saved::containsValue).findFirst().orElse(0), saved);
+        widenLoneTasks(graph, saved::get);
+    }
+
+    /**
+     * An operator that runs alone, such as a lake's committer, has a max parallelism of 1. In a job with one task for each operator
+     * it is chained, and its state gets the number of that task. With more tasks it is no longer chained, and Flink would refuse that
+     * state. So it keeps the saved number, and still runs alone.
+     */
+    private static void widenLoneTasks(StreamGraph graph, Function<String, Integer> saved) {
+        boolean hasLoneOperator = graph.getStreamNodes().stream().anyMatch(KeyGroups::runsAlone);
+        if (!hasLoneOperator || !graph.isChainingOfOperatorsWithDifferentMaxParallelismEnabled()) {
+            return;
+        }
+        Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
+        chains(graph).forEach((head, chain) -> {
+            List<Integer> numbers = chain.stream()
+                    .flatMap(node -> idsOf(node, ids.get(node.getId())))
+                    .map(saved)
+                    .filter(Objects::nonNull)
+                    .distinct()
+                    .collect(Collectors.toList());
+            if (runsAlone(head) && numbers.size() == 1) {
+                graph.setMaxParallelism(head.getId(), numbers.get(0));
+            }
+        });
+    }
+
+    private static boolean runsAlone(StreamNode node) {
+        return maxOf(node) == 1 && node.getParallelism() == 1;
     }
 
     static void set(StreamGraph graph, int groups, Map<String, Integer> saved) {
@@ -94,6 +125,7 @@ public final class KeyGroups {
                 || graph.getStreamNodes().stream().anyMatch(KeyGroups::chainsSources)) {
             return Map.of();
         }
+        widenLoneTasks(graph, id -> restored.containsKey(id) ? restored.get(id).getMaxParallelism() : null);
         Map<Integer, byte[]> ids = new StreamGraphHasherV2().traverseStreamGraphAndGenerateHashes(graph);
         for (StreamNode node : graph.getStreamNodes()) {
             StreamNode head = headOf(node, graph);

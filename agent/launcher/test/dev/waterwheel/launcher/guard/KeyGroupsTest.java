@@ -65,6 +65,21 @@ class KeyGroupsTest {
     }
 
     @Test
+    void anOperatorThatRunsAloneKeepsTheNumberOfTheTaskThatItWasIn() {
+        for (int saved : List.of(1, 128, 720)) {
+            StreamExecutionEnvironment env = new StreamExecutionEnvironment();
+            env.setParallelism(2);
+            env.fromSequence(0, 9).map(n -> n, Types.LONG).forceNonParallel().sinkTo(new DiscardingSink<>());
+            StreamGraph graph = env.getStreamGraph();
+            String committer = tasks(graph).get(1).getID().toHexString();
+
+            KeyGroups.continueFrom(graph, Map.of(committer, saved));
+            assertEquals(saved, groups(graph).get(1));
+            assertEquals(1, tasks(graph).get(1).getParallelism());
+        }
+    }
+
+    @Test
     void aSnapshotDecides() {
         assertEquals(List.of(720, 720), afterRestore(720, 720));
         assertEquals(List.of(5040, 5040), afterRestore(5040, 0));
