@@ -56,8 +56,10 @@ func (h *hub) exportPlain(cmd *cobra.Command, name, snapshot, to string, timeout
 	if _, isCheckpoint := flink.CheckpointID(resp.GetPath()); isCheckpoint || snapshot != "" {
 		cmd.PrintErrln("A job that starts from it repeats all that this job has processed after the snapshot.")
 	}
+	told := map[string]bool{} // After a replay, one source has several readers.
 	for _, past := range job.GetStatus().GetInputs() {
-		if skipped := past.GetSkipped() + past.GetCut(); skipped > 0 {
+		if skipped := past.GetSkipped() + past.GetCut(); skipped > 0 && !told[past.GetSource()] {
+			told[past.GetSource()] = true
 			say(cmd, "Plain Flink knows no skips. Source %s has skipped %s, and the top of that file says which it would read again.",
 				oneLine(past.GetSource()), countRecords(skipped))
 		}
