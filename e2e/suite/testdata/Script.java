@@ -12,7 +12,8 @@ public class Script {
 
     public static void main(String[] args) throws Exception {
         TableEnvironment tables = TableEnvironment.create(EnvironmentSettings.inStreamingMode());
-        for (Matcher statement = STATEMENT.matcher(Files.readString(Path.of(args[0]))); statement.find(); ) {
+        String script = Files.readString(Path.of(args[0])).replaceFirst("\\A(--.*\n)+", "");
+        for (Matcher statement = STATEMENT.matcher(script); statement.find(); ) {
             Matcher option = OPTION.matcher(statement.group(1));
             if (option.matches()) {
                 tables.getConfig().set(option.group(1), option.group(2));
