@@ -1,98 +1,10 @@
 package plan
 
 import (
-	"fmt"
-	"slices"
-	"strings"
-
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
-
-// An explanation is built from parts. Only ownWords and ledBy fill Why, so what they get must not come from a job, from Flink or
-// from Kubernetes.
-
-// ownWords explain without quoting anybody.
-func ownWords(format string, args ...any) flink.Explanation {
-	text := fmt.Sprintf(format, args...)
-	return flink.Explanation{Why: text, Detail: text}
-}
-
-// quoting explains by a text of others, and by what the table of failures knows of it.
-func quoting(text string, where failure.Where) flink.Explanation {
-	v := failure.ClassifyCause(&flink.Cause{Message: text}, where)
-	return flink.Explanation{Why: v.Sentence, Quote: flink.Quote{ID: v.ID, Text: text}, Detail: text}
-}
-
-// naming explains by a text that is no failure, and has names from the job.
-func naming(text string) flink.Explanation {
-	return flink.Explanation{Quote: flink.Quote{Text: text}, Detail: text}
-}
-
-// ofCause explains by a failure.
-func ofCause(c flink.Cause, where failure.Where, spec flink.Spec) flink.Explanation {
-	e := flink.Explanation{Detail: failure.Context(c) + c.String()}
-	if where == failure.AtRestore && failure.ClassifyCause(&c, where).Sentence == "" {
-		where = failure.AtRunning // tasks can fail before the agent sees them all run
-	}
-	e.Quote = failure.QuoteOf(c, where)
-	if v := failure.ClassifyCause(&c, where); v.Sentence != "" {
-		e.Why = v.For(spec).Sentence
-		e.Detail = e.Why + " (" + e.Detail + ")"
-	}
-	return e
-}
-
-// ledBy puts own words before an explanation.
-func ledBy(words string, e flink.Explanation) flink.Explanation {
-	e.Why, e.Detail = joinWords(words, ": ", e.Why), joinWords(words, ": ", e.Detail)
-	return e
-}
-
-// followedBy adds to an explanation one that quotes nothing.
-func followedBy(e, more flink.Explanation) flink.Explanation {
-	e.Why, e.Detail = joinWords(e.Why, ". ", more.Why), joinWords(e.Detail, ". ", more.Detail)
-	e.Remedies = slices.Concat(e.Remedies, more.Remedies)
-	return e
-}
-
-// advising adds remedies to an explanation.
-func advising(e flink.Explanation, kinds ...flink.RemedyKind) flink.Explanation {
-	for _, r := range flink.Remedies(kinds...) {
-		if !slices.Contains(e.Remedies, r) {
-			e.Remedies = append(slices.Clip(e.Remedies), r)
-		}
-	}
-	return e
-}
-
-// advisingAnySnapshot is for a job whose newest snapshot is of no use, and of which no other is known.
-func advisingAnySnapshot(e flink.Explanation) flink.Explanation {
-	return advising(e, flink.RemedyRestartFromPath, flink.RemedyRestartEmpty)
-}
-
-// advisingSnapshot offers a restart from a snapshot, or from any if its path is not known.
-func advisingSnapshot(e flink.Explanation, path string) flink.Explanation {
-	if path == "" {
-		return advisingAnySnapshot(e)
-	}
-	e.Remedies = append(slices.Clip(e.Remedies), flink.Remedy{Kind: flink.RemedyRestartFromSnapshot, Target: path})
-	return e
-}
-
-// withoutEarlierSnapshot is for a job that has found its state after all. That snapshot would repeat output, and may be gone by now.
-func withoutEarlierSnapshot(e flink.Explanation) flink.Explanation {
-	e.Remedies = slices.DeleteFunc(slices.Clone(e.Remedies), func(r flink.Remedy) bool { return r.Kind == flink.RemedyRestartFromSnapshot })
-	return e
-}
-
-func joinWords(a, separator, b string) string {
-	if a == "" || b == "" {
-		return a + b
-	}
-	return strings.TrimSuffix(a, ".") + separator + b
-}
 
 // explained is the explanation of a refusal, also of one that a released agent recorded.
 func (f *RefusedRecord) explained(o flink.Order) flink.Explanation {

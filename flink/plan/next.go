@@ -212,6 +212,3 @@ func backoff(n int, least, limit time.Duration) time.Duration {
 	}
 	return min(d, limit)
 }
-
-// age is a duration for people.
-func age(d time.Duration) string { return d.Round(time.Second).String() }

@@ -3,12 +3,10 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
-	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/report"
 )
@@ -205,33 +203,11 @@ func (p *pass) transition(s flink.Status, detail string) {
 	p.m.Said.Transitions = p.m.Said.Transitions[max(0, len(p.m.Said.Transitions)-flink.MaxTransitions):]
 }
 
-func times(n int) string { return report.Times(n) }
-
 func or(a, b string) string {
 	if a != "" {
 		return a
 	}
 	return b
-}
-
-// exit says how a process ended.
-func exit(p flink.Process) string {
-	msg := fmt.Sprintf(exitedWith, p.ExitCode)
-	if p.ExitCode < 0 {
-		msg = exitedUnknown
-	}
-	if p.Reason != "" {
-		msg += ": " + explained(p.Reason, p.Reason)
-	}
-	return msg
-}
-
-// explained puts before a failure what the machine lacks, if the failure says that it lacks something.
-func explained(text, failed string) string {
-	if v := failure.Classify([]failure.Link{{Message: failed}}, failure.InLog); v.OfMachine() {
-		return v.Sentence + " (" + text + ")"
-	}
-	return text
 }
 
 // lastAct says what failed last of what a run's JobManager was asked for before its job ran: that may be why it ended.
@@ -240,48 +216,4 @@ func lastAct(r *RunRecord) string {
 		return ""
 	}
 	return "; " + r.LastErr
-}
-
-// lastWords says how the TaskManager ended that a failure names: Flink itself
-// knows only that it is not to be reached.
-func lastWords(s flink.RunObserved, cause flink.Cause) string {
-	for _, t := range s.TaskManagers {
-		switch named := t.ID != "" && strings.Contains(cause.Message, t.ID+" "); {
-		case named && t.State == flink.ProcessExited:
-			return "; it " + exit(t)
-		case named && t.Restarts > 0 && t.Reason != "": // and was started again in place
-			return "; it " + t.Reason
-		}
-	}
-	return ""
-}
-
-// bytes is an amount of memory for people.
-func bytes(n int64) string {
-	switch {
-	case n >= 1<<30 && n%(1<<30) == 0:
-		return fmt.Sprintf("%dGi", n>>30)
-	case n >= 10<<30:
-		return fmt.Sprintf("%.1fGi", float64(n)/(1<<30))
-	}
-	return fmt.Sprintf("%dMi", n>>20)
-}
-
-func clock(t time.Time) string { return t.UTC().Format("15:04:05Z") }
-
-func when(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05Z") }
-
-// brief names a snapshot without the long path to it, which the status has.
-func brief(path string) string {
-	name := path[strings.LastIndexByte(path, '/')+1:]
-	n, is := flink.CheckpointID(path)
-	switch {
-	case path == "":
-		return "none"
-	case is:
-		return fmt.Sprintf("checkpoint %d", n)
-	case strings.HasPrefix(name, "savepoint"):
-		return name
-	}
-	return "snapshot " + name
 }

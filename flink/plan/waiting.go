@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -14,7 +13,6 @@ import (
 const (
 	waitingLong      = time.Minute      // a process that waits longer is told as a trouble
 	podsAppearWithin = 10 * time.Second // after their Deployment; until then their absence is not told
-	waitingWords     = 300              // bytes of somebody else's words in a message
 )
 
 // noteWaiting remembers since when a process of a run does not work.
@@ -141,20 +139,6 @@ func (p *facts) tellWaiting(sit Situation, msg string, s said) (string, said) {
 		s.stalled = waitingReasons(r, seen)[0]
 	}
 	return msg, s
-}
-
-// bounded is somebody else's words, not too many of them.
-func bounded(text string) string { return clipped(text, waitingWords) }
-
-// clipped is at most n bytes of a text.
-func clipped(text string, n int) string {
-	if len(text) <= n {
-		return text
-	}
-	for n > 0 && !utf8.RuneStart(text[n]) {
-		n--
-	}
-	return text[:n] + "…"
 }
 
 // working counts the TaskManagers that exist and are not known to wait for something.

@@ -43,9 +43,6 @@ func TestTheJobManagersReasonIsToldFirstAndEachOnce(t *testing.T) {
 	if n := working(s); n != 1 {
 		t.Errorf("%d TaskManagers work, want 1", n)
 	}
-	if got := bounded(strings.Repeat("é", 500)); len(got) > waitingWords+len("…") || !strings.HasSuffix(got, "é…") {
-		t.Errorf("bounded to %d bytes, %q", len(got), got[len(got)-8:])
-	}
 }
 
 func TestARunThatWaitsForNothingWantsNoRoom(t *testing.T) {

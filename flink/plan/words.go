@@ -244,8 +244,6 @@ const (
 	mainFailed         = "main() of the program failed"
 	lostWhileMainRan   = " was lost while its program was running"
 	endedToKeepState   = "its processes were stopped, since its program has Flink delete the checkpoints of a canceled job"
-	exitedWith         = "ended with exit code %d"
-	exitedUnknown      = "ended, and its exit code is not known"
 )
 
 // After the end of a run.
