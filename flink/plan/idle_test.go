@@ -2,10 +2,10 @@ package plan
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 func TestARunIsAskedForIdleStateEverMoreRarely(t *testing.T) {
@@ -13,7 +13,7 @@ func TestARunIsAskedForIdleStateEverMoreRarely(t *testing.T) {
 		for c.Checkpoint.ID = 10; c.Checkpoint.ID < 30; c.Checkpoint.ID++ {
 			if c.wantsIdleState() {
 				checkpoints = append(checkpoints, c.Checkpoint.ID)
-				c.Idle.recordAnswer(&answer, c.Checkpoint.ID)
+				(*watch.Idle)(&c.Idle).Note(&answer, c.Checkpoint.ID)
 			}
 		}
 		return checkpoints
@@ -30,21 +30,6 @@ func TestARunIsAskedForIdleStateEverMoreRarely(t *testing.T) {
 	} {
 		if !slices.Equal(c.got, c.want) {
 			t.Errorf("%s: asked at checkpoints %v, want %v", name, c.got, c.want)
-		}
-	}
-}
-
-func TestIdleStateIsNamedByWhatIsKnown(t *testing.T) {
-	for want, operator := range map[string]flink.IdleOperator{
-		"Map no longer names its state basket. ":                       {Name: "Map", States: "basket", Abandoned: true},
-		"Map no longer names its state basket, and cart started empty": {Name: "Map", States: "basket", Added: "cart", Abandoned: true},
-		"in Map, the new state cart started empty beside basket":       {Name: "Map", States: "basket", Added: "cart"},
-	} {
-		var w IdleWatch
-		w.recordAnswer(&flink.IdleState{Operators: []flink.IdleOperator{operator}}, 1)
-		w.recordAnswer(&flink.IdleState{}, 2)
-		if got := w.words(); !strings.Contains(got, want) {
-			t.Errorf("the message ends with %q, want %q in it", got, want)
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // waitForJobManager leaves a run alone whose JobManager does not answer: its job may well go on.
@@ -203,12 +204,11 @@ func tellTooNarrow(p *pass, c *RunRecord) *Plan {
 
 func tellNoCheckpoints(p *pass, c *RunRecord) *Plan {
 	s := p.look(c)
-	trouble := p.noCheckpoints(c, *s.REST.Job)
+	trouble := watch.Progress(c.Progress).Overdue(*s.REST.Job, p.now)
 	if trouble == "" {
 		return nil
 	}
-	about := quoting(bounded(s.REST.Job.CheckpointFailure), failure.AtRunning)
-	about.Why = fmt.Sprintf(noCheckpointsWhy, when(c.Progress.Since)) + noCheckpointsWays
+	about := watch.Progress(c.Progress).ExplainOverdue(*s.REST.Job)
 	return p.say(NoCheckpoints, flink.Running, trouble+p.lately(s), said{stalled: string(NoCheckpoints), requeue: p.rhythm(), about: about})
 }
 
@@ -234,9 +234,9 @@ func (p *facts) worksSince(c *RunRecord) string {
 	}
 	msg += p.rescaleWords(c) + p.ofSwitch(c).Detail
 	if p.m.Loss != nil {
-		msg += ". " + p.lossWords()
+		msg += ". " + watch.Loss(*p.m.Loss).Words()
 	}
-	return msg + c.Idle.words()
+	return msg + watch.Idle(c.Idle).Words()
 }
 
 // lately tells of what a job that runs again has just come through: it may do so every other minute.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // OnlyNewerSnapshot reports whether m says nothing that old does not say, but
@@ -34,7 +35,7 @@ func (m Memory) OnlyNewerSnapshot(old Memory) bool {
 	if c, o := m.Current, old.Current; c != nil && o != nil && c.Run == o.Run && !o.LookedAt.IsZero() {
 		c.LookedAt = o.LookedAt // an older one errs to the safe side
 	}
-	if c, o := m.Current, old.Current; c != nil && o != nil && c.Run == o.Run && c.Progress.onlyCompletedMore(o.Progress) {
+	if c, o := m.Current, old.Current; c != nil && o != nil && c.Run == o.Run && watch.Progress(c.Progress).OnlyCompletedMore(watch.Progress(o.Progress)) {
 		c.Progress = o.Progress // the next look finds another count, and takes the time anew
 	}
 	if len(m.Said.Conditions) == len(old.Said.Conditions) {

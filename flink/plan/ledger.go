@@ -31,8 +31,7 @@ func (p *ledger) succeed(path, why string) {
 func (p *ledger) handedIn(r *RunRecord) {
 	if r.Phase != PhaseSubmitted {
 		r.Intents.Consent = p.intentsFor(r.Spec).Consent
-		r.Replay.Expected = p.m.Replay.noteSubmission(r, p.consenting(r.Spec).StateChange)
-		r.Replay.Checked = r.Replay.Expected && r.graph().FromNowOn != ""
+		p.expectReplay(r, p.consenting(r.Spec).StateChange)
 		r.Phase, r.PhaseSince, r.Attempts, r.LastErr, r.Graph = PhaseSubmitted, p.now, 0, "", nil
 	}
 }

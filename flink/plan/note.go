@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // note takes facts from the observation into memory.
@@ -36,7 +37,7 @@ func (p *ledger) note() {
 		p.noteEnd(c, s)
 	}
 	p.noteClaims(c)
-	p.noteInstability(c, s.REST.Job)
+	p.noteInstability(c)
 }
 
 // noteWatch remembers whether a job that was handed in may have run, and completed a checkpoint, between two looks.
@@ -81,7 +82,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	j := s.REST.Job
 	untold := c.EndUnread
 	c.EndUnread = time.Time{}
-	p.noteProgress(c, j)
+	(*watch.Progress)(&c.Progress).Note(j, c.Spec.FlinkConfiguration, c.Phase == PhaseProven, p.now)
 	switch {
 	case j == nil && !c.AfterJob.IsZero() && s.REST.JobsListed:
 		p.end(c, EndLost, nil) // restarted: it knows nothing of a job that finished before
@@ -147,7 +148,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	p.noteTasks(c, j.AllRunning())
 	p.noteRunsOn(c, *j)
 	p.noteCommits(c, *j)
-	c.Idle.recordAnswer(j.IdleState, c.Checkpoint.ID)
+	(*watch.Idle)(&c.Idle).Note(j.IdleState, c.Checkpoint.ID)
 	switch reduced := j.AllRunning() && j.Parallelism > 0 && j.Parallelism < j.Wanted && int(s.REST.TaskManagers) < working(s); {
 	case !reduced || c.Phase != PhaseProven:
 		c.ReducedSince = time.Time{}

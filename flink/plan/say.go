@@ -8,6 +8,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 	"github.com/waterwheel-io/waterwheel/flink/report"
 )
 
@@ -90,11 +91,9 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	status.Decisions, status.Overrides = p.m.Tuning.Decisions, p.m.Tuning.Overrides
 	status.Fence, status.RefusedChange = p.fence(), p.refusedChange(sit, st)
 	status.Verdict = p.verdict(status.RefusedChange)
-	status.Replay, status.Files = p.m.Replay.status(), p.filesToTell()
-	status.Findings, status.Sources, status.ReadAnewAt = p.m.Sources.findingsIn(st), p.m.Sources.Known, p.m.Sources.ReadAnewAt
+	status.Replay, status.Files = p.m.Replay.watched().Shown(), p.filesToTell()
+	status = p.tellSources(status)
 	status.Claims = p.claims()
-	status.Inputs = p.m.Sources.Inputs
-	p.m.Sources.tellCaptures(&status, p.m.Current)
 	status.Outage, status.Settled = p.m.Outage.Took, slices.Clone(p.m.Settled)
 	if status.Outdated = p.outdatedParts(); p.m.Stable != nil && !p.m.Stable.Untried {
 		status.SettledRestart = p.m.Stable.Restart
@@ -107,7 +106,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 		status.Conditions = append(status.Conditions, p.m.Old.Condition(p.order.Name))
 	}
 	if p.m.Loss != nil {
-		status.Conditions = append(status.Conditions, p.lossCondition())
+		status.Conditions = append(status.Conditions, watch.Loss(*p.m.Loss).Condition())
 	}
 	p.transition(status, detail)
 	p.rememberEnd()

@@ -2,13 +2,10 @@ package plan
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/internal/blame"
 )
@@ -30,9 +27,7 @@ func (p *facts) seeks(c *RunRecord) bool {
 
 // seeksPastFailure reports whether a seek replaces a run that gets no further than a record, and so completes no savepoint.
 func (p *facts) seeksPastFailure(c *RunRecord) bool {
-	f := p.m.Instability
-	isStuck := f.lasts() && (f.Suspects.Proven.IsProven() || f.Count >= lossesInLoop && f.isOfTheProgram())
-	return isStuck && p.open().Restart.Kind == flink.IntentSeek && !p.loses(c)
+	return p.m.Instability.watched().IsStuckAtRecord() && p.open().Restart.Kind == flink.IntentSeek && !p.loses(c)
 }
 
 // noteSavedSeek is called when the current run has saved.
@@ -78,52 +73,10 @@ func (p *facts) withEndedSeek(e flink.Explanation, ended flink.IntentID) flink.E
 	return followedBy(e, ownWords(seekHasEnded, ended))
 }
 
-// Suspects are the records at which a job has failed lately, the newest first. Parallel tasks can take turns.
-type Suspects struct {
-	Places [4]string          `json:",omitzero"`
-	Proven flink.FailedRecord `json:",omitzero"` // the job has failed there twice
-}
-
-func (s Suspects) after(record flink.FailedRecord) Suspects {
-	switch {
-	case !record.IsProven():
-	case slices.Contains(s.Places[:], record.Place):
-		s.Proven = record
-	default:
-		s.Proven = flink.FailedRecord{}
-		copy(s.Places[1:], s.Places[:])
-		s.Places[0] = record.Place
-	}
-	return s
-}
-
-// maxRanges is the number of partitions that an explanation names.
-const maxRanges = 8
-
-// noteUnsaved keeps the range only while the job fails, since that of a healthy job is soon out of date.
-func (p *ledger) noteUnsaved(a *flink.SourcesObserved) {
-	ranges := a.Unsaved
-	if more := len(ranges) - maxRanges; more > 0 {
-		ranges = append(ranges[:maxRanges:maxRanges], fmt.Sprintf("and %d more", more))
-	}
-	switch {
-	case p.m.Instability.Count == 0:
-		p.m.Sources.Unsaved = ""
-	case !a.Asking:
-		p.m.Sources.Unsaved = strings.Join(ranges, "; ")
-	}
-}
-
-// isOfTheProgram reports whether a record can be the cause of the failures.
-func (f Instability) isOfTheProgram() bool {
-	v := f.verdict()
-	return v.Kind != failure.Transient && !v.Outside() && !ofProcess(f.Cause)
-}
-
 // withRecord adds to the explanation of a job that keeps failing which records can be the cause.
 func (p *facts) withRecord(e flink.Explanation) flink.Explanation {
 	f := p.m.Instability
-	if isTold := f.lasts() && e.Quote.Exception == f.Cause.Class; !isTold || !f.isOfTheProgram() {
+	if isTold := f.lasts() && e.Quote.Exception == f.Cause.Class; !isTold || !f.watched().IsOfTheProgram() {
 		return e
 	}
 	spec, skip := p.m.Current.Spec, p.findLastSkip()

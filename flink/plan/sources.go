@@ -1,14 +1,10 @@
 package plan
 
 import (
-	"cmp"
-	"fmt"
-	"hash/crc32"
-	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/diagnose"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // SourcesRecord is what is known of the systems that a job reads. It outlives runs.
@@ -28,41 +24,15 @@ type SourcesRecord struct {
 	// Claims are those of the last version that settled, and of each that has started since.
 	Claims *flink.Claims `json:",omitempty"`
 
-	Captures CapturesRecord `json:",omitzero"`
-	Rereads  RereadsRecord  `json:",omitzero"`
+	Captures watch.Captures `json:",omitzero"`
+	Rereads  watch.Rereads  `json:",omitzero"`
 }
 
 // Skip is a gap between a saved position and what its source still has.
-type Skip struct {
-	flink.Finding
-
-	Position string // each restore from it finds the same gap
-}
-
-// isGapOf is false if a source of Kafka that still has the old position jumps over further records.
-func (s Skip) isGapOf(source flink.SourceObserved) bool {
-	gap := source.Gap
-	jumpsFurther := gap.Of > 0 && gap.Count+gap.Of > s.Count+s.Of
-	return s.Position == source.Position && s.Cause == gap.Cause && !jumpsFurther
-}
+type Skip watch.Skip
 
 // RunSources is what one run has to do with them.
-type RunSources struct {
-	GoesBack bool `json:",omitzero"` // it starts from an older snapshot than the job has written
-	Told     bool `json:",omitzero"` // all answers have come since its job was last restored, and no other will
-	// Restored is when that was.
-	Restored time.Time `json:",omitzero"`
-	Begun    bool      `json:",omitzero"` // its first answer has come
-	Watched  bool      `json:",omitzero"` // its JobManager has kept asking
-	Skipping string    `json:",omitzero"` // see flink.Status
-	// Gaps is a checksum of the gaps in its last answer. A gap that Skips had no room for must not come back as a new one.
-	Gaps uint32 `json:",omitzero"`
-	// Claims are as they were granted, or as its JobManager has told them; nil: neither has happened.
-	Claims *flink.Claims `json:",omitempty"`
-
-	FollowsBrokenRead bool `json:",omitzero"` // an earlier run may have written rows of a first read that it has not saved
-	HasReadTables     bool `json:",omitzero"` // no source is in its first read
-}
+type RunSources watch.RunSources
 
 func (p *ledger) goesBack(r *RunRecord) bool {
 	furthest, newest := p.m.Sources.Furthest, p.m.Snapshot
@@ -70,155 +40,73 @@ func (p *ledger) goesBack(r *RunRecord) bool {
 	return r.Intended != "" && furthest.Term == r.Run.Term && !isNewest
 }
 
+// followsBrokenRead reports whether the run before may have written rows of a first read that the start of r lacks.
+func (p *ledger) followsBrokenRead(r *RunRecord) bool {
+	switch c := p.m.Current; {
+	case c == nil: // a move brings a savepoint, and a failover does not
+		_, isCheckpoint := flink.CheckpointID(r.Intended)
+		return r.Run.Term > 1 && !r.Emptied && (isCheckpoint || r.Intended == "")
+	case r.Emptied && r.Restart != c.Restart: // its preview has said what stays
+		return false
+	case !c.Seen:
+		return c.Sources.FollowsBrokenRead
+	default:
+		hasSavedAll := c.Sources.HasReadTables || c.End != nil && (c.End.Kind == EndStopped || c.End.Kind == EndFinished)
+		return !hasSavedAll || r.Sources.GoesBack
+	}
+}
+
 // noteSources takes what the JobManager has heard from the systems that the job reads.
 func (p *ledger) noteSources(c *RunRecord, j flink.JobObserved) {
-	record, run := &p.m.Sources, &c.Sources
-	var restored time.Time
-	if j.Restored != nil {
-		restored = j.Restored.At
+	sources := p.m.Sources.watched()
+	reader := watch.Reader{
+		Run: c.Run, SQL: c.Spec.SQL, IsRestored: c.Intended != "", TakesCheckpoints: c.Progress.Every > 0, Sources: watch.RunSources(c.Sources),
 	}
+	c.Sources = RunSources(sources.Note(reader, j, p.now))
+	p.m.Sources = p.m.Sources.with(sources)
 	if a := j.Sources; a != nil {
-		record.takeAnswer(c, a, p.now)
-		p.noteUnsaved(a)
-		run.Skipping = a.Skipping
+		p.m.Sources.Unsaved = p.m.Instability.watched().Unsaved(p.m.Sources.Unsaved, a)
 		if a.Claims != nil {
 			c.Sources.Claims = a.Claims.After(p.claims())
 		}
-		if a.All != nil {
-			run.Gaps = checksumOfGaps(a.All)
-			run.HasReadTables = hasReadTables(a)
-		}
-		run.Told, run.Begun, run.Restored = !a.Asking && !a.Watching, true, restored
-		run.Watched = run.Watched || a.Watching
-	} else if restored.After(run.Restored) {
-		run.Told = false
 	}
-	if !c.Checkpoint.IsZero() && len(record.Known) > 0 {
-		record.Furthest = c.Run
+	if !c.Checkpoint.IsZero() && len(sources.Known) > 0 {
+		p.m.Sources.Furthest = c.Run
 	}
 }
 
-func (r *SourcesRecord) takeAnswer(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
-	r.takeUnknown(c, a, now)
-	r.takeCaptures(c, a, now)
-	if a.All != nil && !c.Sources.Begun {
-		r.forgetReadAnew(c, a.All, now)
+// tellSources returns a status with what is known of the systems that the job reads.
+func (p *facts) tellSources(status flink.Status) flink.Status {
+	var run flink.Run
+	if live(p.m.Current) {
+		run = p.m.Current.Run
 	}
-	r.takeRereads(c, a, now)
-	if a.All == nil { // its JobManager has restarted, or is of an older agent
-		return
-	}
-	r.Inputs = a.InputPasts()
-	if checksumOfGaps(a.All) != c.Sources.Gaps {
-		for _, source := range a.All {
-			r.takeGap(c, source, now)
-		}
-	}
-	var known []flink.Source
-	for _, source := range a.All {
-		if source.Slot != "" || source.Retention > 0 {
-			known = append(known, source.Source)
-		}
-	}
-	slices.SortStableFunc(known, func(a, b flink.Source) int { return cmp.Compare(a.Retention, b.Retention) })
-	if !a.Asking || len(r.Known) == 0 {
-		r.Known = known
+	return p.m.Sources.watched().Tell(status, run)
+}
+
+func (r SourcesRecord) watched() *watch.Sources {
+	return &watch.Sources{
+		Known: r.Known, Skips: convertSkips[watch.Skip](r.Skips), Unknown: r.Unknown, Inputs: r.Inputs, ReadAnewAt: r.ReadAnewAt,
+		Captures: r.Captures, Rereads: r.Rereads,
 	}
 }
 
-func checksumOfGaps(sources []flink.SourceObserved) uint32 {
-	var text []byte
-	for _, source := range sources {
-		if gap := source.Gap; gap.Kind != "" {
-			text = fmt.Appendln(text, source.Position, gap.Cause, gap.Count, gap.Of)
-		}
-	}
-	return crc32.ChecksumIEEE(text)
-}
-
-func (r *SourcesRecord) takeGap(c *RunRecord, source flink.SourceObserved, now time.Time) {
-	isSlotAhead := source.Gap.Cause == flink.CauseSlotUnused || source.Gap.Cause == flink.CauseSlotMoved
-	if isSlotAhead && c.Sources.GoesBack { // new or not, the slot cannot go back
-		source.Gap.Kind, source.Gap.Cause = flink.RowsSkipped, flink.CauseSlotAhead
-	}
-	isKnown := slices.ContainsFunc(r.Skips, func(s Skip) bool { return s.isGapOf(source) })
-	isHarmless := source.Gap.Cause == flink.CauseSlotAhead && !c.Sources.GoesBack
-	if source.Gap.Kind != "" && !isKnown && !isHarmless {
-		skip := Skip{diagnose.AtSource(source.Gap, c.Spec.SQL, source.Operator), source.Position}
-		skip.Since, skip.Vertex = now.UTC(), source.Vertex
-		r.add(skip)
+func (r SourcesRecord) with(w *watch.Sources) SourcesRecord {
+	return SourcesRecord{
+		Known: w.Known, Skips: convertSkips[Skip](w.Skips), Unknown: w.Unknown, Inputs: w.Inputs, ReadAnewAt: w.ReadAnewAt,
+		Captures: w.Captures, Rereads: w.Rereads,
+		Unsaved: r.Unsaved, SkipsIn: r.SkipsIn, Furthest: r.Furthest, Claims: r.Claims,
 	}
 }
 
-// takeUnknown notes what an answer leaves open. Each cause names its first source, and counts all of them.
-func (r *SourcesRecord) takeUnknown(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
-	var all []flink.Finding
-	note := func(cause string, sources int, first flink.SourceObserved) {
-		hasCause := func(f flink.Finding) bool { return f.Cause == cause }
-		if i := slices.IndexFunc(all, hasCause); i >= 0 {
-			all[i].Count += float64(sources)
-			return
-		}
-		f := flink.Finding{Kind: flink.NotWatched, Cause: cause, Since: now.UTC(), Vertex: first.Vertex, Count: float64(sources)}
-		if i := slices.IndexFunc(r.Unknown, hasCause); i >= 0 {
-			f.Since = r.Unknown[i].Since
-		}
-		all = append(all, diagnose.AtSource(f, c.Spec.SQL, first.Operator))
+// convertSkips keeps nil apart from an empty list, since the stored form does.
+func convertSkips[To, From Skip | watch.Skip](skips []From) []To {
+	if skips == nil {
+		return nil
 	}
-	for _, source := range a.All {
-		if source.Unknown != "" {
-			note(source.Unknown, 1, source)
-		}
+	converted := make([]To, len(skips))
+	for i, s := range skips {
+		converted[i] = To(s)
 	}
-	if a.Omitted > 0 {
-		note(flink.CauseManySources, a.Omitted, flink.SourceObserved{})
-	}
-	if hadSources := c.Sources.Watched || c.Sources.Begun && len(r.Known) > 0; hadSources && a.All == nil {
-		note(flink.CauseNewJobManager, 0, flink.SourceObserved{})
-	}
-	r.Unknown = all[:min(len(all), flink.MaxFindings)]
-}
-
-// add makes room by dropping the oldest suspicion, or else the oldest gap.
-func (r *SourcesRecord) add(skip Skip) {
-	r.Skips = append(slices.Clone(r.Skips), skip)
-	if len(r.Skips) > flink.MaxSkips {
-		dropped := max(slices.IndexFunc(r.Skips, func(s Skip) bool { return s.Kind == flink.RowsMayBeSkipped }), 0)
-		r.Skips = slices.Delete(r.Skips, dropped, dropped+1)
-	}
-}
-
-// forgetReadAnew forgets the gaps of sources that have given up their positions, as in a replay.
-func (r *SourcesRecord) forgetReadAnew(c *RunRecord, sources []flink.SourceObserved, now time.Time) {
-	r.Skips = slices.DeleteFunc(slices.Clone(r.Skips), func(s Skip) bool {
-		hasReader := func(anew bool) bool {
-			return slices.ContainsFunc(sources, func(source flink.SourceObserved) bool {
-				place := diagnose.AtSource(flink.Finding{}, c.Spec.SQL, source.Operator)
-				return source.Anew == anew && cmp.Or(place.Table, place.Operator) == cmp.Or(s.Table, s.Operator)
-			})
-		}
-		return c.Intended == "" || hasReader(true) && !hasReader(false)
-	})
-	if len(sources) > 0 && !slices.ContainsFunc(sources, func(source flink.SourceObserved) bool { return !source.Anew }) {
-		r.Skips, r.ReadAnewAt = nil, now.UTC()
-		r.Rereads.Last = ""
-	}
-}
-
-func (r *SourcesRecord) findings() (all []flink.Finding) {
-	for _, s := range r.Skips {
-		all = append(all, s.Finding)
-	}
-	return all
-}
-
-// findingsIn adds what is not known, where that matters in a state. A job that fails has a cause of its own to tell.
-func (r *SourcesRecord) findingsIn(state flink.JobState) []flink.Finding {
-	all := r.findings()
-	for _, f := range r.Unknown {
-		if state == flink.Running || state == flink.Suspended && f.Cause == flink.CauseNoRetention {
-			all = append(all, f)
-		}
-	}
-	return diagnose.Listed(all)
+	return converted
 }

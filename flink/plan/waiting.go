@@ -8,11 +8,12 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 const (
-	waitingLong      = time.Minute      // a process that waits longer is told as a trouble
-	podsAppearWithin = 10 * time.Second // after their Deployment; until then their absence is not told
+	waitingLong      = watch.StalledAfter // a process that waits longer is told as a trouble
+	podsAppearWithin = 10 * time.Second   // after their Deployment; until then their absence is not told
 )
 
 // noteWaiting remembers since when a process of a run does not work.

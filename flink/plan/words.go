@@ -187,15 +187,7 @@ const (
 	runsAgain            = "The tasks of run %s run again, but the job failed %s since %s. It is ready after %s with checkpoints and no failure"
 	tasksNotRunning      = "Run %s: %d of %d tasks are running, Flink says %s"
 	parallelismInProgram = "Its parallelism is %d instead of %d: the program sets %d itself, and spec.parallelism is %d. Set spec.parallelism to %d, or leave it out of the program"
-	possibleLoss         = "Possible loss of output: run %s could not commit %s of %s, in %q%s. The logs of its TaskManagers say why"
-	lossOfOutput         = ". Possible loss of output: a sink could not commit all that it had written. If output is missing, write it again from an older snapshot"
-	andOtherVertices     = " and %d more"
-	oneCommittable       = "1 committable"
-	manyCommittables     = "%d committables"
 	slotsMissing         = "Its parallelism is %d instead of %d, since slots are missing"
-	noCheckpointSince    = "The job runs, but no checkpoint has completed since %s. %s"
-	noCheckpointsWhy     = "no checkpoint has completed since %s. "
-	noCheckpointsWays    = "A restart would repeat all work since then. Check the state storage and the logs of the TaskManagers"
 	jobsNotListedNow     = "The JobManager of run %s does not list its jobs at the moment"
 	jobsNotListed        = "The JobManager of run %s has been unable to list its jobs for %s; after %s a new run replaces it"
 	taskManagersMissing  = "%d of %d TaskManagers of run %s are running; starting the others%s"
@@ -407,16 +399,6 @@ const (
 const (
 	takenOver      = "a failover has taken the job over"
 	stoppedByFence = "A failover to another cluster has stopped the job here. Restart it only if it does not run there"
-)
-
-// State that a program seems not to read.
-const (
-	idleState      = ". Some of its state may be unread"
-	idleAbandoned  = "State may be unread: the code of %s no longer names its state %s"
-	idleReplacedBy = ", and %s started empty"
-	idleBesideNew  = "State may be unread: in %s, the new state %s started empty beside %s"
-	idleOthers     = " (other operators like it: %d)"
-	idleAdvice     = ". Flink keeps the old state: if it was renamed by mistake, set the name back"
 )
 
 // Of evictions.

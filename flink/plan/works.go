@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // ofWorking explains a run that works: where it came from, and what its owner should know all the same.
@@ -30,14 +31,9 @@ func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
 		e.Quote = failure.QuoteOf(*j.Cause, failure.AtRunning)
 	}
 	e.Why += p.scaleDownWords(c)
-	if idle := c.Idle.words(); idle != "" {
-		e.Why += idleState + idleAdvice
-		e.Quote = flink.Quote{Text: strings.TrimSuffix(strings.TrimPrefix(idle, ". "), idleAdvice)}
-	}
+	e = watch.Idle(c.Idle).Explain(e)
 	if p.m.Loss != nil {
-		e.Why += lossOfOutput
-		e.Quote = flink.Quote{Text: p.lossWords()}
-		e = advising(e, flink.RemedyRestartFromPath)
+		e = watch.Loss(*p.m.Loss).Explain(e)
 	}
 	e.Why = strings.TrimPrefix(e.Why, ". ")
 	return e

@@ -1,4 +1,4 @@
-package plan
+package watch
 
 import (
 	"fmt"
@@ -8,28 +8,12 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// RereadsRecord is what is known of first reads that began again. A sink without transactions keeps the rows of the earlier attempt.
-type RereadsRecord struct {
+// Rereads is what is known of first reads that began again. A sink without transactions keeps the rows of the earlier attempt.
+type Rereads struct {
 	// Last names the last such attempt; empty: there was none since the job began without state.
 	Last string `json:",omitempty"`
 	// AtRisk is the finding that holds if the read of the current run begins again. A new JobManager in that run would not tell.
 	AtRisk flink.Finding `json:",omitzero"`
-}
-
-// followsBrokenRead reports whether the run before may have written rows of a first read that the start of r lacks.
-func (p *ledger) followsBrokenRead(r *RunRecord) bool {
-	switch c := p.m.Current; {
-	case c == nil: // a move brings a savepoint, and a failover does not
-		_, isCheckpoint := flink.CheckpointID(r.Intended)
-		return r.Run.Term > 1 && !r.Emptied && (isCheckpoint || r.Intended == "")
-	case r.Emptied && r.Restart != c.Restart: // its preview has said what stays
-		return false
-	case !c.Seen:
-		return c.Sources.FollowsBrokenRead
-	default:
-		hasSavedAll := c.Sources.HasReadTables || c.End != nil && (c.End.Kind == EndStopped || c.End.Kind == EndFinished)
-		return !hasSavedAll || r.Sources.GoesBack
-	}
 }
 
 func hasReadTables(a *flink.SourcesObserved) bool {
@@ -37,7 +21,7 @@ func hasReadTables(a *flink.SourcesObserved) bool {
 }
 
 // takeRereads keeps one finding, for the last read that began again without taking back the old rows.
-func (r *SourcesRecord) takeRereads(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
+func (r *Sources) takeRereads(c Reader, a *flink.SourcesObserved, now time.Time) {
 	atRisk := r.Rereads.AtRisk
 	r.Rereads.AtRisk = flink.Finding{}
 	if a.All == nil {
@@ -71,15 +55,15 @@ func (r *SourcesRecord) takeRereads(c *RunRecord, a *flink.SourcesObserved, now 
 	}
 }
 
-func nameAttempt(c *RunRecord, attempt int) string {
+func nameAttempt(c Reader, attempt int) string {
 	return fmt.Sprintf("%d/%d/%d", c.Run.Term, c.Run.Run, attempt)
 }
 
 // noteReread replaces the finding of an earlier attempt, so that a job that keeps failing displaces no other gap.
-func (r *SourcesRecord) noteReread(found flink.Finding, attempt string) {
+func (r *Sources) noteReread(found flink.Finding, attempt string) {
 	isReread := func(s Skip) bool { return s.Cause == flink.CauseReadAgain }
 	if i := slices.IndexFunc(r.Skips, isReread); i < 0 || r.Skips[i].Position != attempt {
 		r.Skips = slices.DeleteFunc(slices.Clone(r.Skips), isReread)
-		r.add(Skip{found, attempt})
+		r.Add(Skip{found, attempt})
 	}
 }

@@ -1,4 +1,4 @@
-package plan
+package watch
 
 import (
 	"testing"
@@ -27,8 +27,8 @@ func TestOnlyAFirstReadThatCanLeaveRowsIsAFinding(t *testing.T) {
 		"a source that retracts":     {flink.Reads{Attempts: 2, Sinks: "copy", Retracts: true}, true, 0},
 		"an old slot at a new start": {flink.Reads{Attempts: 1, Sinks: "copy", LeftOldRows: true}, false, 0},
 	} {
-		var r SourcesRecord
-		run := restoredRun()
+		var r Sources
+		run := restoredReader()
 		run.Sources.FollowsBrokenRead = c.followsBrokenRead
 		r.takeAnswer(run, answerReading(c.reads), time.Unix(1, 0))
 		if got := r.findings(); len(got) != c.findings {
@@ -38,8 +38,8 @@ func TestOnlyAFirstReadThatCanLeaveRowsIsAFinding(t *testing.T) {
 }
 
 func TestTheFindingOfARereadIsNewOnlyAfterAnotherAttempt(t *testing.T) {
-	var r SourcesRecord
-	run, now := restoredRun(), time.Unix(0, 0)
+	var r Sources
+	run, now := restoredReader(), time.Unix(0, 0)
 	expect := func(step string, a *flink.SourcesObserved, since int64) {
 		t.Helper()
 		now = now.Add(time.Second)
@@ -57,49 +57,17 @@ func TestTheFindingOfARereadIsNewOnlyAfterAnotherAttempt(t *testing.T) {
 
 	anew := answerReading(flink.Reads{Attempts: 1, Sinks: "copy", LeftOldRows: true})
 	anew.All[0].Anew = true
-	r.takeAnswer(new(RunRecord), anew, now)
+	r.takeAnswer(Reader{}, anew, now)
 	if got := r.findings(); got != nil {
 		t.Errorf("after restart --empty: %+v", got)
 	}
 }
 
 func TestOldRowsThatWereLeftAreAFindingInTheNextRunToo(t *testing.T) {
-	var r SourcesRecord
-	r.takeAnswer(restoredRun(), answerReading(flink.Reads{Attempts: 2, Sinks: "copy", Retracts: true}), time.Unix(1, 0))
-	r.takeAnswer(restoredRun(), answerReading(flink.Reads{Sinks: "copy", LeftOldRows: true}), time.Unix(2, 0))
+	var r Sources
+	r.takeAnswer(restoredReader(), answerReading(flink.Reads{Attempts: 2, Sinks: "copy", Retracts: true}), time.Unix(1, 0))
+	r.takeAnswer(restoredReader(), answerReading(flink.Reads{Sinks: "copy", LeftOldRows: true}), time.Unix(2, 0))
 	if got := r.findings(); len(got) != 1 {
 		t.Errorf("the findings are %+v", got)
-	}
-}
-
-func TestWhichRunFollowsABrokenRead(t *testing.T) {
-	ended := func(kind EndKind, sources RunSources) *RunRecord {
-		c := &RunRecord{End: &End{Kind: kind}, Sources: sources}
-		c.Seen = kind != EndAbandoned
-		return c
-	}
-	for name, c := range map[string]struct {
-		before        *RunRecord
-		term, restart int32
-		from          string
-		want          bool
-	}{
-		"a new job":                      {nil, 1, 0, "", false},
-		"a move":                         {nil, 2, 0, "/stop/savepoint-1", false},
-		"a failover":                     {nil, 2, 0, "/t1/chk-3", true},
-		"a failover without state":       {nil, 2, 0, "", true},
-		"a stop":                         {ended(EndStopped, RunSources{}), 1, 0, "/stop/savepoint-1", false},
-		"a lost JobManager":              {ended(EndLost, RunSources{}), 1, 0, "", true},
-		"a cancel":                       {ended(EndCanceled, RunSources{}), 1, 0, "/t1/chk-3", true},
-		"a cancel after the read":        {ended(EndCanceled, RunSources{HasReadTables: true}), 1, 0, "/t1/chk-3", false},
-		"restart --empty":                {ended(EndLost, RunSources{}), 1, 1, "", false},
-		"a run that never had a job":     {ended(EndAbandoned, RunSources{}), 1, 0, "", false},
-		"such a run after a broken read": {ended(EndAbandoned, RunSources{FollowsBrokenRead: true}), 1, 0, "", true},
-	} {
-		p, run := new(ledger), &RunRecord{Run: flink.Run{Term: c.term}, Restart: c.restart}
-		p.m.Current, run.Intended, run.Emptied = c.before, c.from, c.restart > 0
-		if got := p.followsBrokenRead(run); got != c.want {
-			t.Errorf("%s: %t", name, got)
-		}
 	}
 }

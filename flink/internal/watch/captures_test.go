@@ -1,4 +1,4 @@
-package plan
+package watch
 
 import (
 	"encoding/json"
@@ -14,35 +14,35 @@ func capturing(table string) flink.SourceObserved {
 
 func TestASlotIsLeftUntilItsDatabaseLacksIt(t *testing.T) {
 	left := time.Date(2027, 1, 4, 12, 0, 0, 0, time.UTC)
-	var first, r SourcesRecord
-	first.takeAnswer(restoredRun(), &flink.SourcesObserved{All: []flink.SourceObserved{capturing("orders"), capturing("shops")}}, left.Add(-time.Hour))
+	var first, r Sources
+	first.takeAnswer(restoredReader(), &flink.SourcesObserved{All: []flink.SourceObserved{capturing("orders"), capturing("shops")}}, left.Add(-time.Hour))
 	answer := &flink.SourcesObserved{All: []flink.SourceObserved{capturing("orders")}}
-	first.takeAnswer(restoredRun(), answer, left)
+	first.takeAnswer(restoredReader(), answer, left)
 	saved, err := json.Marshal(first)
 	if err != nil || json.Unmarshal(saved, &r) != nil {
 		t.Fatalf("the record cannot be saved and read: %v", err)
 	}
 
-	r.takeAnswer(restoredRun(), &flink.SourcesObserved{}, left.Add(time.Hour))
+	r.takeAnswer(restoredReader(), &flink.SourcesObserved{}, left.Add(time.Hour))
 	answer.SlotsIn = map[string][]string{"other:5432/shop": {}, "db:5432/shop": {"copy_shops"}}
-	r.takeAnswer(restoredRun(), answer, left.Add(time.Hour))
+	r.takeAnswer(restoredReader(), answer, left.Add(time.Hour))
 	want := flink.Slot{Name: "copy_shops", Database: "db:5432/shop", Table: "shops", LeftAt: left}
 	if got := r.slots(); len(got) != 2 || got[1] != want {
 		t.Fatalf("the slots are %+v", got)
 	}
 	answer.SlotsIn["db:5432/shop"] = []string{}
-	r.takeAnswer(restoredRun(), answer, left.Add(time.Hour))
+	r.takeAnswer(restoredReader(), answer, left.Add(time.Hour))
 	if got := r.slots(); len(got) != 1 || got[0].IsLeft() {
 		t.Errorf("after the drop: %+v", got)
 	}
 }
 
 func TestATableThatIsPublishedAgainHasSkippedRows(t *testing.T) {
-	var r SourcesRecord
+	var r Sources
 	findingsAfter := func(source flink.SourceObserved) []flink.Finding {
-		r.takeAnswer(restoredRun(), &flink.SourcesObserved{All: []flink.SourceObserved{source}}, time.Unix(1, 0))
+		r.takeAnswer(restoredReader(), &flink.SourcesObserved{All: []flink.SourceObserved{source}}, time.Unix(1, 0))
 		status := flink.Status{Findings: r.findings()}
-		r.tellCaptures(&status, nil)
+		r.tellCaptures(&status, flink.Run{})
 		return status.Findings
 	}
 	lacking, published := capturing("orders"), capturing("orders")

@@ -1,4 +1,4 @@
-package plan
+package watch
 
 import (
 	"cmp"
@@ -9,8 +9,8 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/diagnose"
 )
 
-// CapturesRecord is what is known of a job's change capture.
-type CapturesRecord struct {
+// Captures is what is known of a job's change capture.
+type Captures struct {
 	Slots      flink.Slots `json:",omitempty"`
 	SlotsKnown bool        `json:",omitzero"`
 	// Unpublished outlasts runs, since changes are missing once a table is published again.
@@ -22,19 +22,19 @@ type CapturesRecord struct {
 }
 
 // takeCaptures notes what an answer says of databases. It must come before Known is replaced.
-func (r *SourcesRecord) takeCaptures(c *RunRecord, a *flink.SourcesObserved, now time.Time) {
+func (r *Sources) takeCaptures(c Reader, a *flink.SourcesObserved, now time.Time) {
 	if a.All == nil {
 		r.Captures.Delays = nil
 		return
 	}
-	next := CapturesRecord{Slots: slotsAfter(r.slots(), c, a, now), SlotsKnown: true}
+	next := Captures{Slots: slotsAfter(r.slots(), c, a, now), SlotsKnown: true}
 	for _, source := range a.All {
 		if !source.Captures {
 			continue
 		}
 		next.Run, next.Vertices = c.Run, append(next.Vertices, source.Vertex)
 		// Only a checkpoint shows the end of a first read.
-		if source.FirstRead.Kind != "" && source.Waits.Kind == "" && c.Progress.Every > 0 {
+		if source.FirstRead.Kind != "" && source.Waits.Kind == "" && c.TakesCheckpoints {
 			next.Delays = append(next.Delays, placed(source.FirstRead, source, c, r.Captures.Delays, now))
 		}
 		if source.Waits.Kind != "" {
@@ -47,12 +47,12 @@ func (r *SourcesRecord) takeCaptures(c *RunRecord, a *flink.SourcesObserved, now
 }
 
 // takePublication returns the finding that a source has now, if any. When such a finding ends, the rows of that time are skipped.
-func (r *SourcesRecord) takePublication(c *RunRecord, source flink.SourceObserved, now time.Time) []flink.Finding {
+func (r *Sources) takePublication(c Reader, source flink.SourceObserved, now time.Time) []flink.Finding {
 	earlier := r.Captures.Unpublished
 	if source.Unpublished.Kind != "" {
 		return []flink.Finding{placed(source.Unpublished, source, c, earlier, now)}
 	}
-	i := indexAtPlace(earlier, diagnose.AtSource(flink.Finding{Kind: flink.TableNotPublished}, c.Spec.SQL, source.Operator))
+	i := indexAtPlace(earlier, diagnose.AtSource(flink.Finding{Kind: flink.TableNotPublished}, c.SQL, source.Operator))
 	switch readsAnew := source.Anew && !c.Sources.Begun; {
 	case i < 0 || readsAnew:
 		return nil
@@ -60,13 +60,13 @@ func (r *SourcesRecord) takePublication(c *RunRecord, source flink.SourceObserve
 		return earlier[i : i+1]
 	}
 	gap := flink.Finding{Kind: flink.RowsSkipped, Cause: flink.CauseUnpublished, Origin: earlier[i].Origin}
-	r.add(Skip{Finding: placed(gap, source, c, nil, now)})
+	r.Add(Skip{Finding: placed(gap, source, c, nil, now)})
 	return nil
 }
 
 // placed is a finding at its source, with the time at which it was first found.
-func placed(f flink.Finding, source flink.SourceObserved, c *RunRecord, earlier []flink.Finding, now time.Time) flink.Finding {
-	f = diagnose.AtSource(f, c.Spec.SQL, source.Operator)
+func placed(f flink.Finding, source flink.SourceObserved, c Reader, earlier []flink.Finding, now time.Time) flink.Finding {
+	f = diagnose.AtSource(f, c.SQL, source.Operator)
 	f.Since, f.Vertex = now.UTC(), source.Vertex
 	if i := indexAtPlace(earlier, f); i >= 0 {
 		f.Since = earlier[i].Since
@@ -81,11 +81,11 @@ func indexAtPlace(all []flink.Finding, f flink.Finding) int {
 }
 
 // slotsAfter are the slots of a job after an answer. A slot that was left is forgotten when its database no longer has it.
-func slotsAfter(before flink.Slots, c *RunRecord, a *flink.SourcesObserved, now time.Time) flink.Slots {
+func slotsAfter(before flink.Slots, c Reader, a *flink.SourcesObserved, now time.Time) flink.Slots {
 	var used flink.Slots
 	for _, source := range a.All {
 		if source.Slot != "" {
-			table := diagnose.AtSource(flink.Finding{}, c.Spec.SQL, source.Operator).Table
+			table := diagnose.AtSource(flink.Finding{}, c.SQL, source.Operator).Table
 			used = append(used, flink.Slot{Name: source.Slot, Database: source.Database, Table: table})
 		}
 	}
@@ -96,7 +96,7 @@ func slotsAfter(before flink.Slots, c *RunRecord, a *flink.SourcesObserved, now 
 }
 
 // slots also reads the record of an agent that kept them only as sources.
-func (r *SourcesRecord) slots() flink.Slots {
+func (r *Sources) slots() flink.Slots {
 	if r.Captures.SlotsKnown {
 		return r.Captures.Slots
 	}
@@ -104,11 +104,11 @@ func (r *SourcesRecord) slots() flink.Slots {
 }
 
 // tellCaptures adds the slots to a status, and what keeps the sources of the current run from their changes.
-func (r *SourcesRecord) tellCaptures(status *flink.Status, c *RunRecord) {
+func (r *Sources) tellCaptures(status *flink.Status, live flink.Run) {
 	slots := r.slots()
 	status.Slots, status.SlotsKnown = slots[:min(len(slots), flink.MaxReplicationSlots)], r.Captures.SlotsKnown
 	var found []flink.Finding
-	if live(c) && c.Run == r.Captures.Run {
+	if !live.IsZero() && live == r.Captures.Run {
 		found, status.Captures = r.Captures.Delays, r.Captures.Vertices
 	}
 	found = slices.Concat(r.Captures.Unpublished, found)

@@ -1,4 +1,4 @@
-package plan
+package watch
 
 import (
 	"regexp"
@@ -33,7 +33,7 @@ func TestWhenAReplayHasCaughtUp(t *testing.T) {
 		"a quiet topic after a restart":  {source: source(0, -1, 0, 0), records: 2, want: 100 * time.Second},
 		"a topic whose broker is silent": {source: source(0, -1, 0, 0), records: 2, withoutBroker: "carts", want: never},
 	} {
-		var watch catchUp
+		var watch CatchUp
 		progress, began, got := flink.ReplayProgress{ID: "3f9a1c2b7d10", Records: c.records}, time.Unix(1e9, 0), time.Duration(never)
 		for passed := measureReplayEvery; passed < 5*time.Minute && got == never; passed += measureReplayEvery {
 			now := began.Add(passed)
@@ -57,7 +57,7 @@ func TestAReplayEndsOnlyWithItsAccount(t *testing.T) {
 		"has lost records. .*read: 6, skipped: 3, late: 0": {{Open: 1, Read: 2, Skipped: 3}, {Open: 1}, {Read: 6, Skipped: 3}},
 	} {
 		sources := []string{"Source: carts[1]"}
-		watch := catchUp{Operators: sources, Watch: flink.ReplayWatch{Counting: sources, HoldsTime: true}}
+		watch := CatchUp{Operators: sources, Watch: flink.ReplayWatch{Counting: sources, HoldsTime: true}}
 		progress := flink.ReplayProgress{ID: "3f9a1c2b7d10", Records: 9, Accounted: true}
 		for look := 0; look < 60 && progress.UnderWay(); look++ {
 			passed := time.Duration(look+1) * measureReplayEvery

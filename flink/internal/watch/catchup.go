@@ -1,4 +1,4 @@
-package plan
+package watch
 
 import (
 	"time"
@@ -17,8 +17,8 @@ const (
 	mostlyIdle      = 0.1 // of its time at work or blocked
 )
 
-// catchUp tells from the metrics of one run when the sources of a replay have caught up.
-type catchUp struct {
+// CatchUp tells from the metrics of one run when the sources of a replay have caught up.
+type CatchUp struct {
 	Run       flink.Run
 	Operators []string          `json:",omitempty"` // the names of the sources
 	Watch     flink.ReplayWatch `json:",omitzero"`
@@ -29,7 +29,7 @@ type catchUp struct {
 }
 
 // measure updates the progress from what a job's sources have counted. It reports whether they were seen to be behind.
-func (c *catchUp) measure(progress *flink.ReplayProgress, j flink.JobObserved, now time.Time) (isBehind bool) {
+func (c *CatchUp) measure(progress *flink.ReplayProgress, j flink.JobObserved, now time.Time) (isBehind bool) {
 	counted := j.Replay.Counted
 	c.NextAt = now.Add(measureReplayEvery)
 	if allFinished := len(counted.Vertices) == 0; allFinished {
@@ -70,7 +70,7 @@ func (c *catchUp) measure(progress *flink.ReplayProgress, j flink.JobObserved, n
 }
 
 // account keeps the highest figure of each loss, since metrics are missing while tasks start.
-func (c *catchUp) account(progress *flink.ReplayProgress, seen flink.ReplayObserved) {
+func (c *CatchUp) account(progress *flink.ReplayProgress, seen flink.ReplayObserved) {
 	read, left := readAndLeft(seen.Counted)
 	progress.Left, progress.Skipped = left, max(progress.Skipped, seen.Account.Skipped)
 	switch {
@@ -85,9 +85,9 @@ func (c *catchUp) account(progress *flink.ReplayProgress, seen flink.ReplayObser
 	}
 }
 
-func (c *catchUp) finish(progress *flink.ReplayProgress, at time.Time) {
+func (c *CatchUp) finish(progress *flink.ReplayProgress, at time.Time) {
 	progress.CaughtUpAt, progress.Left = at.UTC(), 0
-	*c = catchUp{Run: c.Run}
+	*c = CatchUp{Run: c.Run}
 }
 
 // readAndLeft sums up the sources. left is -1 unless each of them tells its backlog.

@@ -1,0 +1,36 @@
+package plan
+
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
+)
+
+// Package watch keeps these records. Their names are released, and the check of the API takes an alias of a type in another
+// package for a break. So each is a type of its own, which is converted for a call.
+type (
+	// Progress is what is remembered of the checkpoints of a job, to see when they no longer complete.
+	Progress watch.Progress
+	// IdleWatch is what is known of state that a run has restored and its program seems not to read.
+	IdleWatch watch.Idle
+	// Commits is how long the sinks of a run's job are asked what they could not commit of a snapshot.
+	Commits watch.Commits
+	// Loss is output that may be missing: a sink took it over with a snapshot, could not commit it and dropped it.
+	Loss watch.Loss
+)
+
+// wantsIdleState reports whether a run is to be asked now. The runner of SQL knows all of its state.
+func (c *RunRecord) wantsIdleState() bool {
+	restoredProgram := c.Phase == PhaseProven && c.Intended != "" && c.Spec.SQL == ""
+	return restoredProgram && watch.Idle(c.Idle).IsDue(c.Checkpoint.ID) && c.StopTrigger == ""
+}
+
+func (p *ledger) noteCommits(c *RunRecord, j flink.JobObserved) {
+	p.m.Loss = (*Loss)((*watch.Commits)(&c.Commits).Note(c.Run, j, (*watch.Loss)(p.m.Loss), p.now))
+}
+
+// forgetLoss forgets what earlier runs may have lost once the job has begun anew without state.
+func (p *ledger) forgetLoss(c *RunRecord) {
+	if c.Intended == "" {
+		p.m.Loss = nil
+	}
+}
