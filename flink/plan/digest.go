@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // Each node resolves a tag by itself, so a run has one image only if its pods name a digest. The first run of a version is pinned
@@ -59,7 +60,7 @@ func (p *facts) shownBase(r *RunRecord) flink.Base {
 // noteDigestFailure drops the digest of a run once its pods have failed with it for a while.
 func (p *ledger) noteDigestFailure(r *RunRecord) {
 	s := p.look(r)
-	fails := slices.ContainsFunc(processesOf(s), func(process flink.Process) bool { return process.DigestFails })
+	fails := slices.ContainsFunc(watch.ProcessesOf(s), func(process flink.Process) bool { return process.DigestFails })
 	switch {
 	case !fails || s.Pin == "" || !isPinnable(r):
 		r.Pin.FailingSince = time.Time{}

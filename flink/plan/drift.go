@@ -2,18 +2,17 @@ package plan
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
 const (
-	driftMax    = 5 * time.Minute  // at most between two times of putting the same back
-	driftCalm   = 30 * time.Minute // the same while all tasks run: nothing is urgent, and each time may cost an outage
-	driftFight  = 4                // so often, and somebody changes it on purpose
-	driftListed = 3                // objects named in a message
+	driftMax   = 5 * time.Minute  // at most between two times of putting the same back
+	driftCalm  = 30 * time.Minute // the same while all tasks run: nothing is urgent, and each time may cost an outage
+	driftFight = 4                // so often, and somebody changes it on purpose
 )
 
 // DriftRecord counts how often a run's objects were put back.
@@ -52,7 +51,7 @@ func (p *facts) putBackAt(r *RunRecord, s flink.RunObserved) time.Time {
 // putBack makes again what drifted of a run's objects, or says when.
 func (p *pass) putBack(r *RunRecord, s flink.RunObserved) *Plan {
 	gone := r.HA && !s.JobManager.Exists()
-	sit, what := Drifted, driftWords(s.Drift)
+	sit, what := Drifted, explain.Drift(s.Drift)
 	if gone || s.TaskManagersAlive() < int(r.Spec.TaskManagers()) {
 		sit = ObjectsMissing
 	}
@@ -103,14 +102,4 @@ func (p *facts) snapshotSchemes(r *RunRecord) []string {
 		paths = append(paths, move.Target, move.Below)
 	}
 	return plugins.In(paths...)
-}
-
-// driftWords names some of what drifted.
-func driftWords(drift []string) string {
-	shown := drift[:min(len(drift), driftListed)]
-	words := bounded(strings.Join(shown, ", "))
-	if more := len(drift) - len(shown); more > 0 {
-		words += fmt.Sprintf(andMore, more)
-	}
-	return words
 }

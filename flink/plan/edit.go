@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // edit brings the successor of a run that is not what is wanted any more.
@@ -44,7 +45,7 @@ func refuseOlderFlink(p *pass, c *RunRecord) *Plan {
 	if p.namesStart() || p.fresh() || !older(p.order.Spec, c.Spec) {
 		return nil
 	}
-	p.refuse(nil, string(flink.RefusedVersion), ofOlderFlink(p.order.Spec.FlinkVersion, c.Spec.FlinkVersion))
+	p.refuse(nil, string(flink.RefusedVersion), explain.OfOlderFlink(p.order.Spec.FlinkVersion, c.Spec.FlinkVersion))
 	return again
 }
 

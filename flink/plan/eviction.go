@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 const (
@@ -289,7 +290,7 @@ func (p *pass) sayEvicted(c *RunRecord, how said) *Plan {
 		how.about = p.ofEviction(c)
 	}
 	if c.Eviction.NodeLost {
-		how.about = ownWords(nodeStopped, c.Eviction.Node)
+		how.about = watch.NodeStopped(c.Eviction.Node)
 		return p.say(NodeLost, st, fmt.Sprintf(runEvicted, c.Run, how.about.Detail), how)
 	}
 	return p.say(Evicted, st, fmt.Sprintf(runEvicted, c.Run, how.about.Detail), how)

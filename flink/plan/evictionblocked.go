@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // An eviction is blocked if the replacements of its pods cannot start. The pods leave all the same, and the job stops then.
@@ -41,7 +42,7 @@ func (p *facts) nextRunIsRefused(seen flink.Eviction) bool {
 	if n == nil || n.Waiting.IsZero() || p.now.Sub(n.Waiting) < patienceOf(seen) {
 		return false
 	}
-	return slices.ContainsFunc(processesOf(p.look(n)), isRefused)
+	return slices.ContainsFunc(watch.ProcessesOf(p.look(n)), watch.IsRefused)
 }
 
 // ofBlockedEviction explains when the job stops, and who can prevent it; zero: nothing is known against the eviction.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // An eviction is no failure: what it causes is neither counted nor healed, and the job is not called failing for it.
@@ -29,7 +30,7 @@ func (p *ledger) noteEviction(c *RunRecord, s flink.RunObserved) {
 	case isBack && gone >= lossIsNoticed, gone >= comesBackIn && !c.leaves():
 		*e = EvictionRecord{Excused: e.Excused}
 	}
-	if e.underWay() && isNodeLost(s, e.Node) { // Kubernetes may delete a pod before it marks the pod as lost
+	if e.underWay() && watch.IsNodeLost(s, e.Node) { // Kubernetes may delete a pod before it marks the pod as lost
 		e.NodeLost = true
 	}
 	if s.Eviction != nil {

@@ -4,6 +4,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // explained is the explanation of a refusal, also of one that a released agent recorded.
@@ -15,7 +16,7 @@ func (f *RefusedRecord) explained(o flink.Order) flink.Explanation {
 	}
 	return flink.Status{
 		State: flink.Failed, Message: f.Message,
-		Conditions: []flink.Condition{condition(flink.ConditionStalled, true, f.Reason, "")},
+		Conditions: []flink.Condition{explain.Condition(flink.ConditionStalled, true, f.Reason, "")},
 		Links:      flink.Links{SavepointsDir: config.DirsOf(o.Spec, o.Tenant, flink.Run{UID: o.UID}, "").Savepoints},
 	}.Explained()
 }

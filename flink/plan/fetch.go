@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // A large state is not copied in the gap. The next run fetches it while the old one works. The old one then takes a checkpoint
@@ -188,7 +189,7 @@ func (p *facts) whySavepoint(c *RunRecord) flink.Explanation {
 	if size := p.stateFiles(c).Bytes; size > 0 {
 		state = flink.Size(size) + " of state"
 	}
-	return ofSlowerStop(fmt.Sprintf(savepointCopies, state)+"%s", c.StopProof)
+	return explain.OfSlowerStop(fmt.Sprintf(savepointCopies, state)+"%s", c.StopProof)
 }
 
 // ofSwitch is what a run that has just started has to say about a switch that copied its state. Its texts continue a sentence.
@@ -197,7 +198,7 @@ func (p *facts) ofSwitch(c *RunRecord) flink.Explanation {
 	case !p.recent(c.PhaseSince):
 		return flink.Explanation{}
 	case c.After.Way != "" && !c.After.Fetches:
-		return ofSlowerStop(stateWasCopied, c.After)
+		return explain.OfSlowerStop(stateWasCopied, c.After)
 	case c.Fetch.Obstacle != "":
 		return ownWords(stateWasCopied, c.Fetch.Obstacle.Reason())
 	}

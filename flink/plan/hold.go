@@ -3,7 +3,7 @@ package plan
 import (
 	"fmt"
 
-	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // held is the plan for a job that a person holds: what is seen goes into memory
@@ -23,35 +23,7 @@ func (p *pass) held() *Plan {
 	}
 	p.m = facts
 	st := would.Status.State
-	hold := heldWords(*p.seen.Hold)
+	hold := explain.Hold(*p.seen.Hold)
 	return p.say(Held, st, fmt.Sprintf(heldWould, hold, does, would.Status.Explained().Detail),
 		said{settled: true, requeue: slow, about: naming(hold)})
-}
-
-// heldWords says who holds a job, since when and why.
-func heldWords(h flink.Hold) string {
-	msg := "Held by " + or(bounded(h.By), "somebody")
-	if !h.Since.IsZero() {
-		msg += " since " + when(h.Since)
-	}
-	if h.Reason != "" {
-		msg += ": " + bounded(h.Reason)
-	}
-	return msg
-}
-
-// heldCondition says that a job is held. Its time is when the hold was set.
-func (p *facts) heldCondition() flink.Condition {
-	h := *p.seen.Hold
-	c := condition(flink.ConditionHeld, true, "Hold", heldWords(h))
-	c.LastTransitionTime = h.Since
-	if h.Since.IsZero() {
-		c.LastTransitionTime = p.now
-		for _, old := range p.m.Said.Conditions {
-			if old.Type == flink.ConditionHeld {
-				c.LastTransitionTime = old.LastTransitionTime
-			}
-		}
-	}
-	return c
 }

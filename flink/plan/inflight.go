@@ -1,10 +1,10 @@
 package plan
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // An unaligned checkpoint holds the rows that were between two tasks. Flink cannot give them to a job with another graph, and
@@ -58,7 +58,7 @@ func (p *ledger) refuseRowsInFlight(c *RunRecord) bool {
 	}
 	change := inFlightChange(c.Spec.ProgramDigest(), p.consenting(p.order.Spec))
 	change.Keep = change.Keep && !hasOtherVertices(p.m.Next, p.look(c).REST.Job.Vertices)
-	p.refuse(nil, inFlightRefused, ofRowsInFlight(why, bounded(p.m.Savepoint.LastErr)))
+	p.refuse(nil, inFlightRefused, explain.OfRowsInFlight(why, bounded(p.m.Savepoint.LastErr)))
 	p.offer(change, p.order.Generation)
 	if p.m.Next != nil { // a cold switch would stop the run for the next try
 		p.retryLater()
@@ -82,12 +82,6 @@ func hasOtherVertices(n *RunRecord, running []flink.Vertex) bool {
 		return all
 	}
 	return !slices.Equal(ids(n.Graph.Vertices), ids(running))
-}
-
-// ofRowsInFlight explains a change that needs a savepoint. lastErr is why that failed; empty: none did.
-func ofRowsInFlight(whyNoSavepoint, lastErr string) flink.Explanation {
-	e := ledBy(fmt.Sprintf(rowsNeedSavepoint, rowsInFlight, whyNoSavepoint), naming(lastErr))
-	return advising(followedBy(e, ownWords(rowsInFlightWays)), flink.RemedyRestart)
 }
 
 // noteWrittenBy remembers which program wrote the checkpoint that a run starts from. It is called while the run before is the

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // LeftRecord is what is remembered of a run that is over while processes of it are left.
@@ -142,8 +143,8 @@ func (p *pass) endRun(sit Situation, st flink.JobState, run flink.Run, format st
 	msg := fmt.Sprintf(format, args...) + lastEnd(l)
 	how := said{action: EndRun{Run: run, Again: l.Tries > 0}, requeue: quick, stalled: p.endless(l)}
 	how.about.Quote.Text = l.inTheWay()
-	if node, isLost := lostNodeOf(p.lookAt(run)); isLost && l.Tries > 0 {
-		how.about.Why = fmt.Sprintf(nodeStopped+nodeMayRunJob, node.name)
+	if node, isLost := watch.LostNodeOf(p.lookAt(run)); isLost && l.Tries > 0 {
+		how.about.Why = node.MayRunJob()
 	}
 	if at := l.next(endMost); p.now.Before(at) {
 		msg += nextTry + clock(at)
@@ -185,7 +186,7 @@ func (p *facts) tellLeft(sit Situation, msg string, s said) (string, said) {
 	for _, run := range p.left() {
 		if l := p.m.leftOf(run); l.LastErr != "" {
 			if s.ready || s.settled { // else what is under way counts more
-				if _, isOnLostNode := lostNodeOf(p.lookAt(run)); !isOnLostNode || !l.Over { // else it harms nothing
+				if _, isOnLostNode := watch.LostNodeOf(p.lookAt(run)); !isOnLostNode || !l.Over { // else it harms nothing
 					s.stalled = or(s.stalled, p.endless(l))
 				}
 				s.about.Why, s.about.Quote = joinWords(s.about.Why, ". ", remainsStayWhy), flink.Quote{Text: l.inTheWay()}

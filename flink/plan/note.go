@@ -149,7 +149,7 @@ func (p *ledger) noteJob(c *RunRecord, s flink.RunObserved) {
 	p.noteRunsOn(c, *j)
 	p.noteCommits(c, *j)
 	(*watch.Idle)(&c.Idle).Note(j.IdleState, c.Checkpoint.ID)
-	switch reduced := j.AllRunning() && j.Parallelism > 0 && j.Parallelism < j.Wanted && int(s.REST.TaskManagers) < working(s); {
+	switch reduced := j.AllRunning() && j.Parallelism > 0 && j.Parallelism < j.Wanted && int(s.REST.TaskManagers) < watch.Working(s); {
 	case !reduced || c.Phase != PhaseProven:
 		c.ReducedSince = time.Time{}
 	case c.ReducedSince.IsZero():

@@ -1,6 +1,9 @@
 package plan
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
+)
 
 // OldState is the last snapshot that an earlier major version of Flink wrote, before the job was given to a later one.
 type OldState = flink.OldState
@@ -46,15 +49,11 @@ func (p *facts) setBack(c *RunRecord) flink.Explanation {
 	switch own := c.Spec.FlinkVersion; {
 	case c.Phase == PhaseProven:
 	case flink.Newer(c.Reads, own):
-		return ofOlderFlink(own, c.Reads)
+		return explain.OfOlderFlink(own, c.Reads)
 	case flink.Newer(own, c.Reads):
 		e := ownWords(setFlinkBack, own, c.Reads, c.Reads)
 		e.Detail += thenContinuesFrom + c.Intended
 		return e
 	}
 	return flink.Explanation{}
-}
-
-func ofOlderFlink(wanted, writer string) flink.Explanation {
-	return advising(ownWords(flinkTooOld, wanted, writer, wanted), flink.RemedyRestartFromPath)
 }

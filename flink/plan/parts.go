@@ -28,6 +28,7 @@ var (
 	bounded                = explain.Bounded
 	clipped                = explain.Clipped
 	age                    = explain.Age
+	kindOfSnapshot         = explain.KindOfSnapshot
 	times                  = report.Times
 )
 

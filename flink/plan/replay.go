@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -83,22 +82,4 @@ func (r ReplayRecord) watched() *watch.Replay {
 
 func (r ReplayRecord) with(w *watch.Replay) ReplayRecord {
 	return ReplayRecord{Status: w.Status, Program: w.Program, Verdict: w.Verdict, Inherited: w.Inherited, CatchUp: catchUp(w.CatchUp), Consent: r.Consent}
-}
-
-// withObstacle adds to the reasons of a refusal why no replay is offered.
-func withObstacle(reasons string, replay flink.ReplayOffer) string {
-	return joinWords(reasons, ". ", replay.Obstacle)
-}
-
-// fromNowOnWords are sentences to append to the answer of a check of an order; empty: all tables are right.
-func fromNowOnWords(g *flink.Graph, o flink.Order) string {
-	if g == nil || g.FromNowOn == "" {
-		return ""
-	}
-	words := fmt.Sprintf(trialFromNowOn, g.FromNowOn)
-	// A spec has only one stateChange, and a request must not replace the consent that the edit needs.
-	if !g.Replay.Offered || g.Replay.Accepted || g.Accepted != "" {
-		return withObstacle(words, g.Replay)
-	}
-	return words + fmt.Sprintf(trialOffersReplay, o.Spec.ReplayRequest(o.UID, o.Generation), o.Name)
 }

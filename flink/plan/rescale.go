@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 const (
@@ -300,7 +301,7 @@ func recordSize(p *pass, c *RunRecord) *Plan {
 	}
 	has := seen.Launch.Spec
 	if r.Slots > 0 {
-		works := has.TaskManagers() - int32(seen.TaskManagersAlive()-working(seen))
+		works := has.TaskManagers() - int32(seen.TaskManagersAlive()-watch.Working(seen))
 		if r.Slots = min(r.Slots, works*max(has.TaskManager.Slots, 1)); r.Slots <= slotsOf(c.Spec) {
 			r.Slots = 0
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // mayFail is how often a version may fail before it has settled: once may be no fault of its own.
@@ -259,7 +260,7 @@ func checkReturn(p *pass, r *RunRecord) *Plan {
 	if r.Graph == nil || len(r.Graph.Lost) == 0 {
 		return nil
 	}
-	why := withObstacle(lostWords(r.Graph.Lost, "; "), r.Graph.Replay)
+	why := explain.LostState(r.Graph)
 	p.refuseReturn(r, why, r.Graph.Change)
 	return p.abandon(r, returnLost+why)
 }

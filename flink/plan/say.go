@@ -8,6 +8,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 	"github.com/waterwheel-io/waterwheel/flink/report"
 )
@@ -78,9 +79,9 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	}
 	ready := s.ready && status.ObservedGeneration == p.order.Generation
 	conds := []flink.Condition{
-		condition(flink.ConditionReady, ready, or(s.reason, string(sit)), msg),
-		condition(flink.ConditionReconciling, !s.ready && !s.settled && s.stalled == "", string(sit), msg),
-		condition(flink.ConditionStalled, s.stalled != "", or(s.stalled, string(sit)), msg),
+		explain.Condition(flink.ConditionReady, ready, or(s.reason, string(sit)), msg),
+		explain.Condition(flink.ConditionReconciling, !s.ready && !s.settled && s.stalled == "", string(sit), msg),
+		explain.Condition(flink.ConditionStalled, s.stalled != "", or(s.stalled, string(sit)), msg),
 	}
 	if st == flink.Unknown {
 		conds[0].Status = flink.UnknownStatus
@@ -98,9 +99,9 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	if status.Outdated = p.outdatedParts(); p.m.Stable != nil && !p.m.Stable.Untried {
 		status.SettledRestart = p.m.Stable.Restart
 	}
-	status.Conditions = p.since(conds)
+	status.Conditions = explain.WithTimes(conds, p.m.Said.Conditions, p.now)
 	if p.seen.Hold != nil {
-		status.Conditions = append(status.Conditions, p.heldCondition())
+		status.Conditions = append(status.Conditions, explain.HeldCondition(*p.seen.Hold, p.m.Said.Conditions, p.now))
 	}
 	if p.m.Old != nil {
 		status.Conditions = append(status.Conditions, p.m.Old.Condition(p.order.Name))
@@ -164,27 +165,6 @@ func (p *pass) describe(st *flink.Status, c *RunRecord) {
 		st.Flink.State, st.Flink.TasksRunning, st.Flink.TasksTotal = j.State, j.TasksRunning, j.TasksTotal
 		st.Flink.Parallelism, st.Flink.Checkpoints, st.Flink.StartTime = j.Parallelism, j.Completed, j.StartTime
 	}
-}
-
-func condition(typ string, is bool, reason, msg string) flink.Condition {
-	c := flink.Condition{Type: typ, Status: flink.False, Reason: reason, Message: msg}
-	if is {
-		c.Status = flink.True
-	}
-	return c
-}
-
-// since gives each condition the time at which its status last changed.
-func (p *pass) since(conds []flink.Condition) []flink.Condition {
-	for i := range conds {
-		conds[i].LastTransitionTime = p.now
-		for _, old := range p.m.Said.Conditions {
-			if old.Type == conds[i].Type && old.Status == conds[i].Status {
-				conds[i].LastTransitionTime = old.LastTransitionTime
-			}
-		}
-	}
-	return conds
 }
 
 // transition remembers a change of situation or state, the last MaxTransitions of them.

@@ -2,12 +2,11 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 const (
@@ -55,9 +54,9 @@ func (p *ledger) tooWide(n *RunRecord) bool {
 		case wants <= v.Max:
 			continue
 		case keeps && v.Stateful:
-			p.refuse(nil, keyGroupsUnfit, ofTooNarrow(stateTooNarrow, wants, v))
+			p.refuse(nil, keyGroupsUnfit, explain.OfNarrowState(wants, v))
 		case same && v.Max < leastDefault:
-			p.refuse(nil, keyGroupsUnfit, ofTooNarrow(programTooNarrow, wants, v))
+			p.refuse(nil, keyGroupsUnfit, explain.OfNarrowProgram(wants, v))
 		default:
 			continue
 		}
@@ -102,12 +101,5 @@ func (p *ledger) healsInstead(c *RunRecord) {
 			p.tooWide(p.m.Next)
 		}
 	default:
-	}
-}
-
-func ofTooNarrow(format string, wanted int32, v flink.Vertex) flink.Explanation {
-	return flink.Explanation{
-		Why: fmt.Sprintf(format, wanted, anOperator, v.Max, v.Max), Quote: flink.Quote{Text: "the operator is " + v.Name},
-		Detail: fmt.Sprintf(format, wanted, strconv.Quote(v.Name), v.Max, v.Max),
 	}
 }

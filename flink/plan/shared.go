@@ -1,28 +1,10 @@
 package plan
 
-import "fmt"
+import "github.com/waterwheel-io/waterwheel/flink/internal/explain"
 
 // sharing says with how many jobs a run shares its Flink; empty: it has one to itself.
 func (p *facts) sharing(c *RunRecord) string {
-	s := p.look(c).Shared
-	if s == nil {
-		return ""
-	}
-	var with string
-	switch n := len(s.Jobs); {
-	case n == 0 && s.Apart == "":
-		return sharesAlone
-	case n == 0:
-		return fmt.Sprintf(sharesNone, c.Spec.ShareWith, s.Apart)
-	case n == 1:
-		with = sharesWith + "job " + s.Jobs[0]
-	default:
-		with = sharesWith + fmt.Sprintf("%d other jobs", n)
-	}
-	if s.Apart != "" {
-		with += fmt.Sprintf(sharesApart, c.Spec.ShareWith, s.Apart)
-	}
-	return with
+	return explain.Sharing(p.look(c).Shared, c.Spec.ShareWith)
 }
 
 // hasCompany reports whether other jobs run in the Flink of a run.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // standBy brings up a run of a job that comes here from another cluster, and checks whether it can take the job over. It stays
@@ -130,7 +131,7 @@ func (p *pass) cannotStandBy(r *flink.Request, why string) *Plan {
 // cannotTakeState records that a run cannot take over because of the job's state, with all reasons.
 func (p *ledger) cannotTakeState(r *flink.Request, n *RunRecord) {
 	p.standsBy(r, false, "")
-	p.m.Trial.Message, p.m.Trial.RefusedChange = ofLostState(n).Detail, history.Offered(p.m.History, n.Graph.Change, flink.IntentID{})
+	p.m.Trial.Message, p.m.Trial.RefusedChange = explain.OfLostState(n.Spec, n.Graph).Detail, history.Offered(p.m.History, n.Graph.Change, flink.IntentID{})
 	p.m.Trial.RefusedChange.SQL = n.Graph.Change.ID != "" && n.Spec.SQL != ""
 	p.dropNext()
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // Reasons of versions that are refused because of the job's state, before they have written anything.
@@ -14,19 +15,6 @@ const (
 	stateRefused    = "StateLost"
 	inFlightRefused = string(flink.RefusedInFlight)
 )
-
-// ofChange says why the program of a spec cannot take the job's state.
-func ofChange(spec flink.Spec, reasons string, change flink.RefusedChange) flink.Explanation {
-	kind := "program"
-	if spec.SQL != "" {
-		kind = "SQL"
-	}
-	e := ledBy(fmt.Sprintf(changeRefused, kind), naming(reasons))
-	if len(change.Ways()) == 0 {
-		return followedBy(e, ownWords(changeHasNoWay))
-	}
-	return e
-}
 
 // offer adds to the refusal that was just recorded what spec.stateChange can allow in the spec of a generation.
 func (p *ledger) offer(change flink.RefusedChange, generation int32) {
@@ -73,12 +61,12 @@ func refuseStartForState(p *pass, c *RunRecord) *Plan {
 	if !forState || !wanted || rest.Job != nil || !rest.JobsListed {
 		return nil
 	}
-	reason, why, about, change := stateRefused, d.Cause.Message, ofChange(c.Spec, d.Cause.Message, d.Change), d.Change
+	reason, why, about, change := stateRefused, d.Cause.Message, explain.OfChange(c.Spec, d.Cause.Message, d.Change), d.Change
 	if d.Kind == flink.RefusedInFlight {
-		reason, why, about, change = inFlightRefused, rowsInFlight, ofRowsInFlight(savepointNotTaken, ""), inFlightChange(c.WrittenBy, p.consenting(c.Spec))
+		reason, why, about, change = inFlightRefused, explain.RowsInFlight, explain.OfRowsInFlight(savepointNotTaken, ""), inFlightChange(c.WrittenBy, p.consenting(c.Spec))
 	}
 	if d.Kind == flink.RefusedFormat {
-		reason, about = formatRefused, ofOtherFormat(d.Format)
+		reason, about = formatRefused, explain.OfOtherFormat(d.Format)
 	}
 	p.end(c, EndAbandoned, &flink.Cause{Message: why})
 	if p.turnToPredecessor(c) {

@@ -7,6 +7,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // stop ends the current run's job with a savepoint, or by cancel. If the job works and its state is to be kept, the proof says which.
@@ -198,7 +199,7 @@ func (p *pass) savepointFailed(st flink.JobState) *Plan {
 	case p.canGoUnsaved(p.m.Current):
 		about = advising(about, flink.RemedyRestartUnsaved)
 	default:
-		about = followedBy(about, ownWords("%s", ofSlowerStop(needsSavepoint, p.m.Current.StopProof).Why))
+		about = followedBy(about, ownWords("%s", explain.OfSlowerStop(needsSavepoint, p.m.Current.StopProof).Why))
 	}
 	return p.say(SavepointFailed, st, msg, said{stalled: "SavepointFailed", requeue: sp.RetryAt.Sub(p.now), about: about})
 }

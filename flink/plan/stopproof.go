@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // A run that works may hold the only good copy of the job's state. This file gathers the facts for flink.ProveStop, and obeys a refusal.
@@ -179,7 +180,7 @@ func (p *pass) refuseNamedSnapshot(c *RunRecord) *Plan {
 	}
 	switch found := c.Verification.resultFor(p.asked(), true, p.now); {
 	case n != nil && n.options().Unfit != "":
-		p.refuse(nil, formatRefused, ofOtherFormat(n.options().Unfit))
+		p.refuse(nil, formatRefused, explain.OfOtherFormat(n.options().Unfit))
 	case n != nil && !n.graph().KeyGroups.IsZero():
 		p.refuse(nil, keyGroupsUnfit, ownWords("%s", n.Graph.KeyGroups.Reason()))
 	case found == (flink.Verified{}):
@@ -191,19 +192,6 @@ func (p *pass) refuseNamedSnapshot(c *RunRecord) *Plan {
 	}
 	p.dropNext()
 	return again
-}
-
-// ofOtherFormat explains why a version must not start from a checkpoint or a native savepoint.
-func ofOtherFormat(why flink.SwitchObstacle) flink.Explanation {
-	return advising(ownWords(otherFormat, why.Reason()), flink.RemedyRestart)
-}
-
-// ofSlowerStop explains why a stop took a savepoint, if a person would expect none. It is empty otherwise.
-func ofSlowerStop(format string, proof flink.StopProof) flink.Explanation {
-	if proof.Obstacle == "" || proof.Obstacle == flink.SwitchSmall {
-		return flink.Explanation{}
-	}
-	return ledBy(fmt.Sprintf(format, proof.Reason()), naming(proof.Damage.File))
 }
 
 // saveEvictedState stops an evicted run with a savepoint if its replacements could not restore its newest checkpoint.
@@ -226,6 +214,4 @@ const (
 	needsSavepoint = "The job needs a savepoint, because %s"
 	namedSnapshot  = "the snapshot that the restart names"
 	toSaveEvicted  = "since its pods are evicted, and their replacements could not restore its checkpoint"
-	otherFormat    = "this version would not get all state from its snapshot, because %s. " +
-		"Make this change while the job runs with the options that wrote the snapshot"
 )

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // A process is stuck if Kubernetes will neither bring it back nor replace it. Only a new run helps a job that needs it. To end the
@@ -14,12 +15,10 @@ import (
 // nodeIsClearedWithin is how long Kubernetes gets to delete the pods of a lost node. It never does if much of a small zone is lost.
 const nodeIsClearedWithin = 3 * time.Minute
 
-const agentJarLost = "its pods need a jar of another version of the agent, whose ConfigMap was deleted or replaced"
-
-// isOnUnclearedNode reports whether the node of a process is lost, and Kubernetes has not deleted its pod.
-func isOnUnclearedNode(process flink.Process) bool {
-	return process.Exists() && !process.NodeLostAt.IsZero() && !process.Terminating
-}
+const (
+	agentJarLost   = "its pods need a jar of another version of the agent, whose ConfigMap was deleted or replaced"
+	nodeNotCleared = "node %s stopped answering, and Kubernetes does not replace its pods"
+)
 
 // whyStuck is why one of some processes of a run is stuck; empty: none is. A new run of a job does not replace a shared Flink.
 func (p *facts) whyStuck(r *RunRecord, processes ...flink.Process) string {
@@ -28,7 +27,7 @@ func (p *facts) whyStuck(r *RunRecord, processes ...flink.Process) string {
 	}
 	for _, process := range processes {
 		lostFor := min(p.now.Sub(process.NodeLostAt), p.now.Sub(r.Waiting)) // the clocks of agent and cluster may differ
-		if isOnUnclearedNode(process) && lostFor >= nodeIsClearedWithin {
+		if watch.IsOnUnclearedNode(process) && lostFor >= nodeIsClearedWithin {
 			return fmt.Sprintf(nodeNotCleared, process.Node)
 		}
 		if process.DigestFails && r.Pin.hasFailed(p.now) {

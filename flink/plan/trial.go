@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // Trial is the spec that somebody had tried last beside the run that works, and what came of it.
@@ -84,53 +84,13 @@ func (p *pass) cameTo() bool {
 
 // passes ends a trial where the old run would be stopped.
 func (p *pass) passes(n *RunRecord) *Plan {
-	p.trial.Done, p.trial.Passed, p.trial.Message = true, true, p.whatIsProven(n)
-	p.trial.StateProven = p.provesState(n)
-	if n.Graph != nil && n.Graph.Unproven > 0 {
-		p.trial.Message += fmt.Sprintf(trialNotKnown, n.Graph.Unproven)
-	}
-	p.trial.Message += fromNowOnWords(n.Graph, p.order)
+	check := explain.Passed{Spec: n.Spec, Graph: n.Graph, HasState: p.comparesState(n)}
+	p.trial.Done, p.trial.Passed, p.trial.Message = true, true, check.Words(p.order)
+	p.trial.StateProven = check.ProvesState()
 	if c := p.m.Current; p.needsProof(c) && p.proveStop(c).Way != flink.StopAtCheckpoint {
-		p.trial.Message = joinWords(p.trial.Message, ". ", ofSlowerStop(needsSavepoint, p.proveStop(c)).Why)
+		p.trial.Message = joinWords(p.trial.Message, ". ", explain.OfSlowerStop(needsSavepoint, p.proveStop(c)).Why)
 	}
 	return again
-}
-
-// provesState reports whether the check of a run that passed it has shown that it takes all state of the job.
-func (p *facts) provesState(n *RunRecord) bool {
-	g := cmp.Or(n.Graph, new(Graph))
-	compared := n.Spec.Check != flink.CheckNever && p.comparesState(n) && g.Unread == ""
-	allFits := g.Accepted == "" && !g.Replay.Accepted && len(g.Lost) == 0 && g.Unproven == 0
-	return compared && allFits && g.Report != ""
-}
-
-// whatIsProven says how far the check of a run that passed it has shown that it can take the job's state.
-func (p *facts) whatIsProven(n *RunRecord) string {
-	switch g := cmp.Or(n.Graph, new(Graph)); {
-	case n.Spec.Check == flink.CheckNever:
-		return trialUnchecked
-	case !p.comparesState(n):
-		return trialWithoutState
-	case g.Replay.Accepted:
-		return joinWords(trialReplays, ". ", g.Replay.Notes)
-	case g.Accepted == flink.StateEmpty:
-		return trialStartsEmpty + g.Change.Operators
-	case g.Accepted == flink.StateKeep:
-		return trialKeepsAtRisk
-	case len(g.Lost) > 0:
-		return trialLosesState
-	case g.Unread != "":
-		return trialUncompared + bounded(g.Unread)
-	case g.Unproven > 0:
-		return trialUnproven
-	case g.Report == "":
-		return trialOperatorsOnly
-	case g.FromNowOn != "":
-		return trialKeepsState
-	case n.Spec.SQL != "":
-		return trialPassed + trialAsIfAlways
-	}
-	return trialPassed
 }
 
 // untried ends a trial for which there is no room beside the run that works.

@@ -2,10 +2,9 @@ package plan
 
 import (
 	"fmt"
-	"strings"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // tunes reports whether a successor of the current run differs from it by decisions of the agent alone.
@@ -14,26 +13,13 @@ func (p *facts) tunes(r *RunRecord) bool {
 	return r.Generation == c.Generation && r.Restart == c.Restart && r.Tuned != c.Tuned
 }
 
-// settings names what a spec has instead of another one.
-func settings(spec, before flink.Spec) string {
-	var all []string
-	for _, c := range flink.Changes(before, spec) {
-		all = append(all, strings.TrimPrefix(c.Field, "spec.")+" "+or(c.After, "unset"))
-	}
-	return strings.Join(all, ", ")
-}
-
 // scaleDownWords is a sentence to append that says when the job gets fewer tasks; empty: that is not planned.
 func (p *facts) scaleDownWords(c *RunRecord) string {
 	down := p.m.Tuning.Needs.Down
 	if down.From != c.Spec.Parallelism || !down.At.After(p.now) || p.order.Spec.Autoscale.Does() != flink.TuningOn {
 		return ""
 	}
-	at := when(down.At.Add(time.Minute - 1).Truncate(time.Minute))
-	if opens := p.seen.WindowOpens; !opens.Before(down.At) {
-		at = when(opens) + inWindow
-	}
-	return fmt.Sprintf(scalesDown, down.From, down.To, at)
+	return explain.ScaleDown(down, p.seen.WindowOpens)
 }
 
 // switchColdForPods stops the current run first if the next one has more of the same TaskManagers, and a limit other than

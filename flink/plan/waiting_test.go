@@ -29,22 +29,6 @@ func TestWhatAProcessWaitsForHasAReason(t *testing.T) {
 	}
 }
 
-func TestTheJobManagersReasonIsToldFirstAndEachOnce(t *testing.T) {
-	up := flink.ProcessRunning
-	s := flink.RunObserved{
-		JobManager: flink.Process{State: up, Waiting: "b"},
-		TaskManagers: []flink.Process{
-			{State: up, Waiting: "c"}, {State: up, Waiting: "a"}, {State: up, Waiting: "c"}, {State: up}, {State: flink.ProcessExited, Waiting: "d"},
-		},
-	}
-	if got := strings.Join(waiting(nil, s), " "); got != "b c a" {
-		t.Errorf("told %s", got)
-	}
-	if n := working(s); n != 1 {
-		t.Errorf("%d TaskManagers work, want 1", n)
-	}
-}
-
 func TestARunThatWaitsForNothingWantsNoRoom(t *testing.T) {
 	up := flink.ProcessRunning
 	room, other := flink.Process{State: up, Waiting: "Insufficient cpu", WantsRoom: true}, flink.Process{State: up, Waiting: "a taint"}

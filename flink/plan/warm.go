@@ -7,6 +7,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // abandonUnwanted gives up a run whose job is not handed in yet, when it is not what is wanted any more.
@@ -291,7 +292,7 @@ func (p *facts) reason(r *RunRecord) string {
 	case r != p.m.Current && p.m.Current.Eviction.Way == ByNextRun && !p.outdated(p.m.Current):
 		return fmt.Sprintf(forEviction, p.m.Current.Eviction.Node, p.m.Current.Run)
 	case r != p.m.Current && p.tunes(r):
-		return fmt.Sprintf(forTuning, settings(r.Spec, p.m.Current.Spec), p.m.Current.Run)
+		return fmt.Sprintf(forTuning, explain.Settings(r.Spec, p.m.Current.Spec), p.m.Current.Run)
 	case r != p.m.Current:
 		return fmt.Sprintf(forGeneration, r.Generation, p.m.Current.Run)
 	case r.StartReason == "":

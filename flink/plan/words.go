@@ -108,24 +108,11 @@ const (
 	twoExceedLimit     = "two runs do not fit into %s"
 	twoDoNotFit        = "there is no memory for two runs: the next one needs %s, and %s is free"
 	noSecondTry        = "it could not start before, and another try would stop the job first"
-	flinkTooOld        = "Flink %s cannot read the state of Flink %s. Set flinkVersion back, or restart the job from a snapshot of Flink %s"
-	stateTooNarrow     = "parallelism %d is too high for %s, whose state allows at most %d. Set spec.parallelism to %d or less. For more, start without state: set spec.upgradeMode to stateless"
-	anOperator         = "an operator"
-	stateLost          = "the new program has no operator for state of the job"
-	stateLostWays      = "Restore the operator with its uid, or give up that state with spec.allowNonRestoredState"
-	queryStateLost     = "the new SQL cannot take all state of the job"
-	queryStateLostWays = "Set the statements back, run the new ones as another job, or give up that state with spec.allowNonRestoredState"
-	programTooNarrow   = "parallelism %d is too high for %s, for which the program sets a max parallelism of %d. Set spec.parallelism to %d or less, or raise setMaxParallelism in the program"
 	recordLost         = "the agent lost its record of this job and found nothing running"
 )
 
 // A change that is refused because of the job's state. The hub adds the ways to allow it, from Status.RefusedChange.
 const (
-	changeRefused         = "the new %s cannot take all state of the job"
-	changeHasNoWay        = "Run it as another job, or set spec.upgradeMode to stateless to start it without state"
-	rowsInFlight          = "the newest checkpoint is unaligned and has rows in flight, which only the program that wrote them is sure to read"
-	rowsNeedSavepoint     = "%s. The change needs a savepoint, and %s"
-	rowsInFlightWays      = "When the job works off its input in time, restart it. If it never does, first give the old version more parallelism or a longer execution.checkpointing.timeout"
 	savepointFailedWith   = "that failed"
 	savepointUnwanted     = "the restart asks for none"
 	savepointWithoutTasks = "the tasks are not running"
@@ -167,13 +154,7 @@ const (
 const (
 	runningSince         = "Running since %s, %s"
 	continuedFrom        = "it continued from "
-	scalesDown           = ". Unless its load rises, its parallelism goes down from %d to %d at about %s"
-	inWindow             = " (when the window of its cluster opens)"
 	restartedLately      = ". Flink restarted its tasks %s, the last time at %s"
-	sharesWith           = ". It shares its Flink with "
-	sharesAlone          = ". No other job shares its Flink yet"
-	sharesNone           = ". It shares its Flink with no other job that has shareWith %s: %s"
-	sharesApart          = ", but not with all that have shareWith %s: %s"
 	recoveredAt          = ". Its JobManager restarted it at %s from %s"
 	tasksRestarted       = ". Flink restarted its tasks %s, the last time at %s: %s%s"
 	taskManagerRestarted = ". TaskManager %s was restarted %s, the last time at %s: it %s"
@@ -329,10 +310,6 @@ const (
 
 // Processes and objects.
 const (
-	notWorking        = "; %s has not been working for %s: %s"
-	ofNextRun         = " of its next run"
-	isNotUp           = " is not up"
-	startedAgain      = "it was restarted %s, since it %s"
 	aTaskManager      = "a TaskManager"
 	theLastOne        = "; the last one "
 	lastError         = "; last error: "
@@ -343,7 +320,6 @@ const (
 	continuesFrom     = ". The job then continues from "
 	restoredBefore    = "; restored "
 	driftFights       = ". Something changes them again and again: find out what, or hold the job"
-	andMore           = " and %d more"
 	endsRemains       = "Stopping the remaining processes of run %s"
 	remainsStayWhy    = "Processes of an earlier start do not end"
 	remainsStay       = "%s; the remaining processes of run %s do not end: %s"
@@ -363,25 +339,10 @@ const (
 
 // A spec that is tried beside the run that works.
 const (
-	triesSpec          = "%s. A new spec is being checked beside it: %s"
-	checkedBeside      = "A new spec is being checked beside it"
-	trialPassed        = "The new version starts beside the old one, and can take the job's state"
-	trialAsIfAlways    = ": results are as if the new SQL had always run"
-	trialKeepsState    = "The new version starts beside the old one, and keeps the job's state"
-	trialReplays       = "The new version starts beside the old one. It replays its sources, as spec.stateChange says"
-	trialFromNowOn     = ". These tables are right only from now on, and rows that were written before stay as they are: %s"
-	trialOffersReplay  = ". To write all rows again, add `stateChange: %s` to the spec, or run `waterwheel allow-change %s --state replay` after the apply"
-	trialWithoutState  = "The new version starts beside the old one. No state was compared, since it starts without state or the job has no snapshot yet"
-	trialOperatorsOnly = "The new version starts beside the old one, and has an operator for all state of the job. Whether it can read that state is not known"
-	trialUnproven      = "The new version starts beside the old one, and no state is known to be lost"
-	trialNotKnown      = ". What becomes of the state is not known for %d of the report's lines"
-	trialStartsEmpty   = "The new version starts beside the old one. As spec.stateChange allows, these start empty: "
-	trialKeepsAtRisk   = "The new version starts beside the old one. It keeps state that is not proven to fit, as spec.stateChange allows"
-	trialUnchecked     = "The Flink of the new version starts. Its program was not run, because spec.check is never"
-	trialLosesState    = "The new version starts beside the old one. It drops state, as spec.allowNonRestoredState allows"
-	trialUncompared    = "The new version starts beside the old one, but the job's state could not be read: "
-	trialFailed        = "The new version does not start: %s"
-	trialWithoutRoom   = "The new version cannot be checked beforehand: %s"
+	triesSpec        = "%s. A new spec is being checked beside it: %s"
+	checkedBeside    = "A new spec is being checked beside it"
+	trialFailed      = "The new version does not start: %s"
+	trialWithoutRoom = "The new version cannot be checked beforehand: %s"
 )
 
 // A job that comes from another cluster.

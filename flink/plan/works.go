@@ -38,11 +38,3 @@ func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
 	e.Why = strings.TrimPrefix(e.Why, ". ")
 	return e
 }
-
-// kindOfSnapshot names a snapshot to the job's owner.
-func kindOfSnapshot(path string) string {
-	if _, isCheckpoint := flink.CheckpointID(path); isCheckpoint || path == "" {
-		return brief(path)
-	}
-	return "a savepoint"
-}

@@ -12,6 +12,8 @@ import (
 // quotedBytes is how much a message has of the words of others.
 const quotedBytes = 300
 
+const andMore = " and %d more"
+
 // Bounded is somebody else's words, not too many of them.
 func Bounded(text string) string { return Clipped(text, quotedBytes) }
 
@@ -67,4 +69,12 @@ func Brief(path string) string {
 		return name
 	}
 	return "snapshot " + name
+}
+
+// KindOfSnapshot names a snapshot to the job's owner.
+func KindOfSnapshot(path string) string {
+	if _, isCheckpoint := flink.CheckpointID(path); isCheckpoint || path == "" {
+		return Brief(path)
+	}
+	return "a savepoint"
 }

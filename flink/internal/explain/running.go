@@ -1,0 +1,72 @@
+package explain
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+const (
+	sharesWith  = ". It shares its Flink with "
+	sharesAlone = ". No other job shares its Flink yet"
+	sharesNone  = ". It shares its Flink with no other job that has shareWith %s: %s"
+	sharesApart = ", but not with all that have shareWith %s: %s"
+	scalesDown  = ". Unless its load rises, its parallelism goes down from %d to %d at about %s"
+	inWindow    = " (when the window of its cluster opens)"
+)
+
+// Sharing says with how many jobs a run shares its Flink; empty: it has one to itself.
+func Sharing(s *flink.Sharing, shareWith string) string {
+	if s == nil {
+		return ""
+	}
+	var with string
+	switch n := len(s.Jobs); {
+	case n == 0 && s.Apart == "":
+		return sharesAlone
+	case n == 0:
+		return fmt.Sprintf(sharesNone, shareWith, s.Apart)
+	case n == 1:
+		with = sharesWith + "job " + s.Jobs[0]
+	default:
+		with = sharesWith + fmt.Sprintf("%d other jobs", n)
+	}
+	if s.Apart != "" {
+		with += fmt.Sprintf(sharesApart, shareWith, s.Apart)
+	}
+	return with
+}
+
+// ScaleDown is a sentence to append that says when a job gets fewer tasks. opens is when the window of its cluster opens next.
+func ScaleDown(down flink.ScaleDown, opens time.Time) string {
+	at := When(down.At.Add(time.Minute - 1).Truncate(time.Minute))
+	if !opens.Before(down.At) {
+		at = When(opens) + inWindow
+	}
+	return fmt.Sprintf(scalesDown, down.From, down.To, at)
+}
+
+// Settings names what a spec has instead of another one.
+func Settings(spec, before flink.Spec) string {
+	var all []string
+	for _, c := range flink.Changes(before, spec) {
+		all = append(all, strings.TrimPrefix(c.Field, "spec.")+" "+cmp.Or(c.After, "unset"))
+	}
+	return strings.Join(all, ", ")
+}
+
+// driftListed is how many objects a message names.
+const driftListed = 3
+
+// Drift names some of what drifted.
+func Drift(drift []string) string {
+	shown := drift[:min(len(drift), driftListed)]
+	words := Bounded(strings.Join(shown, ", "))
+	if more := len(drift) - len(shown); more > 0 {
+		words += fmt.Sprintf(andMore, more)
+	}
+	return words
+}
