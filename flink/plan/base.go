@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
 // maxPastBases is how many changes of the image a rollback can cross.
@@ -113,15 +114,8 @@ func (p *facts) newDefaultImage() string {
 
 // outdatedParts is what a restart would change.
 func (p *facts) outdatedParts() flink.Outdated {
-	o, c := flink.Outdated{Known: true}, p.m.Current
-	if c == nil {
-		return o
+	if c := p.m.Current; c != nil {
+		return watch.Outdated(c.Spec, c.Equipment, live(c), p.seen.Room)
 	}
-	if next := p.seen.Room.BaseFor(c.Spec).Image; next != c.Spec.Base.Image && c.Spec.Base.Image != "" {
-		o.Image = next
-	}
-	if has, gets := c.Equipment, p.seen.Room.Equipment; c.End == nil && c.Spec.ShareWith == "" { // a shared Flink outlives a restart
-		o.Launcher, o.Settings = has.Launcher != gets.Launcher, has.Settings != gets.Settings && has.Settings != ""
-	}
-	return o
+	return flink.Outdated{Known: true}
 }

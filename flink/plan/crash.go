@@ -8,6 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // Limits of a JobManager that ends again and again before it has its job back. What
@@ -106,11 +107,7 @@ func crashesBefore(c *RunRecord) int {
 
 // crashWords says how often a run's JobManager ended, with its last words.
 func (p *facts) crashWords(c *RunRecord, s flink.RunObserved) string {
-	words := fmt.Sprintf(crashedTimes, times(c.Crash.Times), age(p.now.Sub(c.Crash.Since)))
-	if s.JobManager.Reason != "" {
-		words += ": it " + explained(bounded(s.JobManager.Reason), s.JobManager.Reason)
-	}
-	return words
+	return explain.Crashes(s.JobManager, c.Crash.Times, p.now.Sub(c.Crash.Since))
 }
 
 // crashing says why a run whose JobManager ends again and again is down, and for how long it is left to it.

@@ -4,7 +4,8 @@
 //
 // Next is total and pure: every input has an answer, and the same input has the
 // same answer. Losing the hub is no input to it. Package history
-// decides from which state a run starts.
+// decides from which state a run starts. Packages watch and explain have what
+// only observes a job, or puts facts into words.
 //
 // steps.go has the precedence: lists of steps, the first that has an answer
 // decides. Each step reads the facts, changes the memory by methods of the

@@ -1,12 +1,12 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
@@ -300,10 +300,8 @@ func (p *facts) ofEviction(c *RunRecord) flink.Explanation {
 	if blocked := p.ofBlockedEviction(c); blocked.Why != "" {
 		return blocked
 	}
-	e := c.Eviction
-	moving := fmt.Sprintf(movingOff, cmp.Or(e.Node, "that was drained"))
-	if e.Way == ByHandover && e.Why != "" {
-		return ownWords(movingByHandover, moving, e.Why)
+	if e := c.Eviction; e.Way == ByHandover && e.Why != "" {
+		return explain.OfHandover(e.Node, e.Why)
 	}
-	return ownWords("%s", moving)
+	return explain.OfEviction(c.Eviction.Node)
 }

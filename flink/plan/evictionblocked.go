@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
@@ -14,7 +15,6 @@ const (
 	evictionBlocked = "EvictionBlocked" // the reason of the condition Stalled
 
 	obstaclePassesWithin = 15 * time.Second // an admission webhook may be evicted by the same drain
-	podsLeaveBefore      = 15 * time.Second // the end of their grace; the launcher has the same time
 )
 
 // patienceOf is for how long an obstacle to new pods is taken for one that passes.
@@ -51,10 +51,7 @@ func (p *facts) ofBlockedEviction(c *RunRecord) flink.Explanation {
 	if seen == nil || !c.Eviction.Blocked {
 		return flink.Explanation{}
 	}
-	e := ownWords(stopsUnlessReplaced, or(c.Eviction.Node, "that was drained"), clock(seen.Deadline.Add(-podsLeaveBefore)))
-	e.Quote = flink.Quote{Text: bounded(seen.Obstacle)}
-	e.Detail += ": " + e.Quote.Text
-	return e
+	return explain.OfBlockedEviction(c.Eviction.Node, *seen)
 }
 
 // tellBlockedEviction says that a job which works is going to stop.

@@ -158,7 +158,7 @@ func (p *pass) sayFetch(f *FetchRecord, st flink.JobState, a FetchAhead, last st
 	if !a.From.IsZero() {
 		p.verificationOf(p.m.Current, false) // takes what the answer says of the files
 	}
-	how := said{requeue: fetchEvery - p.now.Sub(f.AnsweredAt), about: ownWords("%s", progressWords(*f))}
+	how := said{requeue: fetchEvery - p.now.Sub(f.AnsweredAt), about: explain.OfFetch(f.Bytes, f.Missing)}
 	if a.Ask = f.nextAsk(p.now, last); a.Ask != "" {
 		how.action, how.requeue = a, quick
 	}
@@ -166,13 +166,6 @@ func (p *pass) sayFetch(f *FetchRecord, st flink.JobState, a FetchAhead, last st
 		how.about = ownWords(takingLastCheckpoint)
 	}
 	return p.say(FetchingState, st, fmt.Sprintf(fetchingRun, cmp.Or(a.Into, a.From), how.about.Detail), how)
-}
-
-func progressWords(f FetchRecord) string {
-	if f.Bytes == 0 {
-		return fetchBegins
-	}
-	return fmt.Sprintf(fetchProgress, flink.Size(f.Bytes-f.Missing), flink.Size(f.Bytes), 100*(f.Bytes-f.Missing)/f.Bytes)
 }
 
 func unfinishedWords(f FetchRecord) string {
@@ -185,24 +178,15 @@ func unfinishedWords(f FetchRecord) string {
 
 // whySavepoint explains a savepoint that a person would not expect; empty: there is nothing to say.
 func (p *facts) whySavepoint(c *RunRecord) flink.Explanation {
-	state := "the state"
-	if size := p.stateFiles(c).Bytes; size > 0 {
-		state = flink.Size(size) + " of state"
-	}
-	return explain.OfSlowerStop(fmt.Sprintf(savepointCopies, state)+"%s", c.StopProof)
+	return explain.OfSavepoint(c.StopProof, p.stateFiles(c).Bytes)
 }
 
 // ofSwitch is what a run that has just started has to say about a switch that copied its state. Its texts continue a sentence.
 func (p *facts) ofSwitch(c *RunRecord) flink.Explanation {
-	switch {
-	case !p.recent(c.PhaseSince):
+	if !p.recent(c.PhaseSince) {
 		return flink.Explanation{}
-	case c.After.Way != "" && !c.After.Fetches:
-		return explain.OfSlowerStop(stateWasCopied, c.After)
-	case c.Fetch.Obstacle != "":
-		return ownWords(stateWasCopied, c.Fetch.Obstacle.Reason())
 	}
-	return ownWords("%s", unfinishedWords(c.Fetch))
+	return explain.OfSwitch(c.After, c.Fetch.Obstacle, unfinishedWords(c.Fetch))
 }
 
 // mayBorrow reports whether a run may build on the files of the checkpoint that it starts from. It is called while the run before
@@ -242,14 +226,10 @@ func filesOf(r *RunRecord) string {
 
 const (
 	fetchingRun          = "Run %s: %s"
-	fetchBegins          = "the job keeps running while its state is fetched"
-	fetchProgress        = "%s of %s of state are fetched (%d %%), and the job keeps running meanwhile"
 	takingLastCheckpoint = "the job takes its last checkpoint before the switch"
 	cancelsAtCheckpoint  = "Canceling run %s at its last checkpoint, since run %s has fetched the state (%s)%s"
 	cancelsForMove       = "Canceling run %s at its last checkpoint, since the other cluster has fetched the state (%s)"
 	fetchUnfinished      = ". %s of state were left to download while the job stood still, because %s"
 	fetchLate            = "the time for the fetch ran out"
 	fetchStalled         = "the state changed faster than it was fetched"
-	savepointCopies      = "the savepoint copies %s, because "
-	stateWasCopied       = ". The job stood still while its state was copied, because %s"
 )

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/failure"
 )
 
 // hopeless is why a run was stopped that fails in a way that no setting cures.
@@ -53,16 +52,7 @@ func restHopeless(p *pass, c *RunRecord) *Plan {
 
 // ofHopeless explains why healing stops the job.
 func (p *facts) ofHopeless() flink.Explanation {
-	h := p.m.Tuning.Hopeless
-	e := naming(h.Why)
-	if h.Advice == "" {
-		return e
-	}
-	e.Why, e.Quote.Text = fmt.Sprintf(stoppedByHealing, h.Rule, h.Advice), h.Said
-	if f := p.m.Instability; f.Count > 0 && !ofProcess(f.Cause) {
-		e.Quote = failure.QuoteOf(f.Cause, failure.AtRunning)
-	}
-	return e
+	return p.m.Instability.watched().ExplainStop(*p.m.Tuning.Hopeless)
 }
 
 // stopped says that nothing runs until a person changes something, or restarts the job.

@@ -46,14 +46,8 @@ func (p *ledger) forgetOld(c *RunRecord) {
 
 // setBack says how a job goes on that another major version of Flink may be unable to restore; empty: that is not the case.
 func (p *facts) setBack(c *RunRecord) flink.Explanation {
-	switch own := c.Spec.FlinkVersion; {
-	case c.Phase == PhaseProven:
-	case flink.Newer(c.Reads, own):
-		return explain.OfOlderFlink(own, c.Reads)
-	case flink.Newer(own, c.Reads):
-		e := ownWords(setFlinkBack, own, c.Reads, c.Reads)
-		e.Detail += thenContinuesFrom + c.Intended
-		return e
+	if c.Phase == PhaseProven {
+		return flink.Explanation{}
 	}
-	return flink.Explanation{}
+	return explain.OfOtherFlink(c.Spec.FlinkVersion, c.Reads, c.Intended)
 }

@@ -144,26 +144,11 @@ func (p *pass) describe(st *flink.Status, c *RunRecord) {
 	st.ObservedGeneration, st.Run = c.Generation, c.Run.Run
 	st.Restored = flink.RestoredStatus{Intended: c.Intended, Actual: c.Restored, Proven: c.Phase == PhaseProven}
 	dirs := config.DirsOf(c.Spec, p.order.Tenant, c.Run, c.Entropy)
-	st.Links = flink.Links{FlinkUI: s.Endpoint, CheckpointsDir: dirs.Checkpoints, SavepointsDir: dirs.Savepoints}
-	if !s.JobManager.Exists() {
-		st.Links.FlinkUI = ""
-	}
-	if s.JobManager.Log != "" {
-		st.Links.Logs = append(st.Links.Logs, s.JobManager.Log)
-	}
-	for _, t := range s.TaskManagers {
-		if t.Exists() && t.Log != "" {
-			st.Links.Logs = append(st.Links.Logs, t.Log)
-		}
-	}
-	st.Flink = flink.FlinkStatus{JobID: c.Run.JobID(), Version: s.REST.FlinkVersion, Image: c.Spec.Base.Image, ImageDigest: or(s.ImageID, c.Spec.Base.Digest)}
+	st.Links = watch.LinksOf(s, dirs)
+	st.Flink = watch.FlinkOf(s, c.Run, c.Spec.Base)
 	st.Flink.FeaturesOff = p.m.Fencing.FeaturesOff
 	if p.m.Fencing.Run == c.Run {
 		st.Flink.Speed = p.m.Fencing.Speed
-	}
-	if j := s.REST.Job; j != nil {
-		st.Flink.State, st.Flink.TasksRunning, st.Flink.TasksTotal = j.State, j.TasksRunning, j.TasksTotal
-		st.Flink.Parallelism, st.Flink.Checkpoints, st.Flink.StartTime = j.Parallelism, j.Completed, j.StartTime
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
-	"github.com/waterwheel-io/waterwheel/flink/internal/blame"
 )
 
 // A seek changes the job's state only in the run that starts with it. So it is open until that run has saved.
@@ -75,19 +74,8 @@ func (p *facts) withEndedSeek(e flink.Explanation, ended flink.IntentID) flink.E
 
 // withRecord adds to the explanation of a job that keeps failing which records can be the cause.
 func (p *facts) withRecord(e flink.Explanation) flink.Explanation {
-	f := p.m.Instability
-	if isTold := f.lasts() && e.Quote.Exception == f.Cause.Class; !isTold || !f.watched().IsOfTheProgram() {
-		return e
-	}
-	spec, skip := p.m.Current.Spec, p.findLastSkip()
-	return blame.Explain(e, blame.Facts{
-		SQL: spec.SQL, Cause: f.Cause, Failures: f.Count, Proven: f.Suspects.Proven, Unsaved: p.m.Sources.Unsaved,
-		MayCheck: spec.Check != flink.CheckNever, HasOthers: f.Suspects.Places[1] != "" || p.now.Sub(skip.At) < relatedSkips,
-	})
+	return p.m.Instability.watched().Blame(e, p.m.Current.Spec, p.m.Sources.Unsaved, p.now.Sub(p.findLastSkip().At))
 }
-
-// relatedSkips is for how long after a skip another bad record is taken as one of many.
-const relatedSkips = 24 * time.Hour
 
 func (p *facts) findLastSkip() flink.Intent {
 	return history.Last(p.m.History, func(i flink.Intent) bool { return i.Seek.Skips != "" })

@@ -199,7 +199,7 @@ func (p *pass) savepointFailed(st flink.JobState) *Plan {
 	case p.canGoUnsaved(p.m.Current):
 		about = advising(about, flink.RemedyRestartUnsaved)
 	default:
-		about = followedBy(about, ownWords("%s", explain.OfSlowerStop(needsSavepoint, p.m.Current.StopProof).Why))
+		about = followedBy(about, ownWords("%s", explain.OfNeededSavepoint(p.m.Current.StopProof).Why))
 	}
 	return p.say(SavepointFailed, st, msg, said{stalled: "SavepointFailed", requeue: sp.RetryAt.Sub(p.now), about: about})
 }

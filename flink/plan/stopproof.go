@@ -211,7 +211,6 @@ func saveEvictedState(p *pass, c *RunRecord) *Plan {
 }
 
 const (
-	needsSavepoint = "The job needs a savepoint, because %s"
-	namedSnapshot  = "the snapshot that the restart names"
-	toSaveEvicted  = "since its pods are evicted, and their replacements could not restore its checkpoint"
+	namedSnapshot = "the snapshot that the restart names"
+	toSaveEvicted = "since its pods are evicted, and their replacements could not restore its checkpoint"
 )

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
@@ -88,7 +87,7 @@ func (p *pass) passes(n *RunRecord) *Plan {
 	p.trial.Done, p.trial.Passed, p.trial.Message = true, true, check.Words(p.order)
 	p.trial.StateProven = check.ProvesState()
 	if c := p.m.Current; p.needsProof(c) && p.proveStop(c).Way != flink.StopAtCheckpoint {
-		p.trial.Message = joinWords(p.trial.Message, ". ", explain.OfSlowerStop(needsSavepoint, p.proveStop(c)).Why)
+		p.trial.Message = joinWords(p.trial.Message, ". ", explain.OfNeededSavepoint(p.proveStop(c)).Why)
 	}
 	return again
 }
@@ -107,27 +106,3 @@ func (p *ledger) tried(t *pass) {
 		p.m.Next = nil
 	}
 }
-
-// Outage is for how long the job last did not work because of a change.
-type Outage struct {
-	Since time.Time     `json:",omitzero"` // when a run was stopped for the change that is under way
-	Took  time.Duration // of the last change that went well; 0: not known
-}
-
-// goesDown records that a run is stopped, which may be for a change.
-func (p *ledger) goesDown() {
-	if p.m.Outage.Since.IsZero() {
-		p.m.Outage.Since = p.now
-	}
-}
-
-// isBack records that a run works again.
-func (p *ledger) isBack(c *RunRecord) {
-	if since := p.m.Outage.Since; !since.IsZero() && c.RunningAt.After(since) {
-		p.m.Outage.Took = c.RunningAt.Sub(since)
-	}
-	p.staysDown()
-}
-
-// staysDown records that the time until the next run works says nothing about a change.
-func (p *ledger) staysDown() { p.m.Outage.Since = time.Time{} }

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"time"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
@@ -16,6 +18,8 @@ type (
 	Commits watch.Commits
 	// Loss is output that may be missing: a sink took it over with a snapshot, could not commit it and dropped it.
 	Loss watch.Loss
+	// Outage is for how long the job last did not work because of a change.
+	Outage watch.Outage
 )
 
 // wantsIdleState reports whether a run is to be asked now. The runner of SQL knows all of its state.
@@ -34,3 +38,14 @@ func (p *ledger) forgetLoss(c *RunRecord) {
 		p.m.Loss = nil
 	}
 }
+
+// goesDown records that a run is stopped, which may be for a change.
+func (p *ledger) goesDown() { p.m.Outage = Outage(watch.Outage(p.m.Outage).Down(p.now)) }
+
+// isBack records that a run works again.
+func (p *ledger) isBack(c *RunRecord) {
+	p.m.Outage = Outage(watch.Outage(p.m.Outage).Back(c.RunningAt))
+}
+
+// staysDown records that the time until the next run works says nothing about a change.
+func (p *ledger) staysDown() { p.m.Outage.Since = time.Time{} }

@@ -1,6 +1,8 @@
 package plan
 
-// All that the planner says stands here, so that it is read, and changed, in one go. A message says what happens and why.
+import "github.com/waterwheel-io/waterwheel/flink/internal/explain"
+
+// What the steps say stands here, so that it is read, and changed, in one go. A message says what happens and why.
 // It has no command: those are remedies. No program reads these sentences, except released hubs that of editRefused.
 
 // Deleting a job.
@@ -87,8 +89,6 @@ const (
 	restartFromOwn    = "A restart without --from continues from the job's own newest snapshot, %s"
 	savepointStays    = ", and the savepoint is kept"
 	nextStartsNamed   = "; the next one starts %s%s"
-	setFlinkBack      = "Flink %s may be unable to read the state of Flink %s: set flinkVersion back to %q"
-	thenContinuesFrom = ", then the job continues from "
 )
 
 // Why a job cannot start, and memory.
@@ -97,7 +97,6 @@ const (
 	startsOnceItFits   = "It starts as soon as it fits: lower its memory, or raise the limit"
 	cannotStartChange  = "Cannot start: %s. The job is stopped. Change %s restart it"
 	stoppedForNow      = "Stopped: %s. The agent tries again at %s"
-	stoppedByHealing   = "the healing rule %s has stopped it: %s"
 	specOrAgent        = "the spec or the agent's configuration, or"
 	agentCapacity      = "the agent's capacity.memory"
 	runTooLarge        = "one run needs %s of memory, more than %s of %s"
@@ -154,7 +153,6 @@ const (
 const (
 	runningSince         = "Running since %s, %s"
 	continuedFrom        = "it continued from "
-	restartedLately      = ". Flink restarted its tasks %s, the last time at %s"
 	recoveredAt          = ". Its JobManager restarted it at %s from %s"
 	tasksRestarted       = ". Flink restarted its tasks %s, the last time at %s: %s%s"
 	taskManagerRestarted = ". TaskManager %s was restarted %s, the last time at %s: it %s"
@@ -162,7 +160,7 @@ const (
 	restartRefused       = "The requested restart is not possible"
 	keepsRunning         = "%s. Run %s keeps running"
 	tuningRefused        = "A change of settings by the agent failed"
-	editRefused          = "Generation %d was refused: %s. Generation %d keeps running"
+	editRefused          = explain.EditRefused
 	otherJobs            = "%s. Its JobManager runs %d more jobs, which its program did not start: cancel them, a run is for one job"
 	runsWithoutBroker    = "The tasks of run %s run, but %s. The job continues by itself"
 	runsAgain            = "The tasks of run %s run again, but the job failed %s since %s. It is ready after %s with checkpoints and no failure"
@@ -193,7 +191,6 @@ const (
 	recoveringTasks    = "The JobManager of run %s is recovering the job: Flink says %s, %d of %d tasks running; waiting for Flink to confirm where the state came from%s"
 	noCheckpointSeen   = "the beginning, since it has no checkpoint yet"
 	crashLoop          = "The JobManager of run %s %s. As soon as it stays up, the job continues from %s. Otherwise a new run replaces it at %s"
-	crashedTimes       = "ended %s in %s without recovering the job"
 )
 
 // How a run ended.
@@ -364,13 +361,10 @@ const (
 
 // Of evictions.
 const (
-	runEvicted          = "Pods of run %s were evicted: %s"
-	forEviction         = "to move the job off node %s; run %s keeps running meanwhile"
-	loadingProgram      = "Loading the program of run %s, %s%s"
-	movingOff           = "it is being moved off node %s"
-	movingInTurn        = "%s, and waits for its turn or for room"
-	stopsUnlessReplaced = "it must leave node %s, and its new pods cannot start. The job stops at %s, unless the cluster's owner lets them start"
-	movingByHandover    = "%s. Its tasks restart on other pods, since %s"
+	runEvicted     = "Pods of run %s were evicted: %s"
+	forEviction    = "to move the job off node %s; run %s keeps running meanwhile"
+	loadingProgram = "Loading the program of run %s, %s%s"
+	movingInTurn   = "%s, and waits for its turn or for room"
 
 	evictedShared         = "its Flink is shared"
 	evictedWithoutStorage = "it has no state storage"

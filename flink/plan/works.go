@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
@@ -27,8 +27,7 @@ func (p *facts) ofWorking(c *RunRecord) flink.Explanation {
 	e.Why += p.rescaleWords(c) + p.ofSwitch(c).Why + p.sharing(c) + p.onNodes(c) + p.digestWords(c)
 	e.Quote = p.ofSwitch(c).Quote
 	if j := p.look(c).REST.Job; j != nil && j.Cause != nil && j.Restarts > 0 && p.recent(j.Cause.At) {
-		e.Why += fmt.Sprintf(restartedLately, times(int(j.Restarts)), clock(j.Cause.At))
-		e.Quote = failure.QuoteOf(*j.Cause, failure.AtRunning)
+		e = explain.WithRestarts(e, *j)
 	}
 	e.Why += p.scaleDownWords(c)
 	e = watch.Idle(c.Idle).Explain(e)

@@ -3,12 +3,15 @@ package explain
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 )
 
 const (
+	crashedTimes  = "ended %s in %s without recovering the job"
 	exitedWith    = "ended with exit code %d"
 	exitedUnknown = "ended, and its exit code is not known"
 )
@@ -45,4 +48,13 @@ func LastWords(s flink.RunObserved, cause flink.Cause) string {
 		}
 	}
 	return ""
+}
+
+// Crashes says how often a JobManager ended within some time, with its last words.
+func Crashes(jm flink.Process, n int, within time.Duration) string {
+	words := fmt.Sprintf(crashedTimes, report.Times(n), Age(within))
+	if jm.Reason != "" {
+		words += ": it " + WithLack(Bounded(jm.Reason), jm.Reason)
+	}
+	return words
 }

@@ -1,21 +1,22 @@
 package explain
 
 import (
-	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/report"
 )
 
 const (
-	sharesWith  = ". It shares its Flink with "
-	sharesAlone = ". No other job shares its Flink yet"
-	sharesNone  = ". It shares its Flink with no other job that has shareWith %s: %s"
-	sharesApart = ", but not with all that have shareWith %s: %s"
-	scalesDown  = ". Unless its load rises, its parallelism goes down from %d to %d at about %s"
-	inWindow    = " (when the window of its cluster opens)"
+	restartedLately = ". Flink restarted its tasks %s, the last time at %s"
+	sharesWith      = ". It shares its Flink with "
+	sharesAlone     = ". No other job shares its Flink yet"
+	sharesNone      = ". It shares its Flink with no other job that has shareWith %s: %s"
+	sharesApart     = ", but not with all that have shareWith %s: %s"
+	scalesDown      = ". Unless its load rises, its parallelism goes down from %d to %d at about %s"
+	inWindow        = " (when the window of its cluster opens)"
 )
 
 // Sharing says with how many jobs a run shares its Flink; empty: it has one to itself.
@@ -49,24 +50,9 @@ func ScaleDown(down flink.ScaleDown, opens time.Time) string {
 	return fmt.Sprintf(scalesDown, down.From, down.To, at)
 }
 
-// Settings names what a spec has instead of another one.
-func Settings(spec, before flink.Spec) string {
-	var all []string
-	for _, c := range flink.Changes(before, spec) {
-		all = append(all, strings.TrimPrefix(c.Field, "spec.")+" "+cmp.Or(c.After, "unset"))
-	}
-	return strings.Join(all, ", ")
-}
-
-// driftListed is how many objects a message names.
-const driftListed = 3
-
-// Drift names some of what drifted.
-func Drift(drift []string) string {
-	shown := drift[:min(len(drift), driftListed)]
-	words := Bounded(strings.Join(shown, ", "))
-	if more := len(drift) - len(shown); more > 0 {
-		words += fmt.Sprintf(andMore, more)
-	}
-	return words
+// WithRestarts adds to the explanation of a job that works why Flink has restarted its tasks. j must have a cause.
+func WithRestarts(e flink.Explanation, j flink.JobObserved) flink.Explanation {
+	e.Why += fmt.Sprintf(restartedLately, report.Times(int(j.Restarts)), Clock(j.Cause.At))
+	e.Quote = failure.QuoteOf(*j.Cause, failure.AtRunning)
+	return e
 }

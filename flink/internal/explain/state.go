@@ -28,6 +28,8 @@ const (
 	changeHasNoWay     = "Run it as another job, or set spec.upgradeMode to stateless to start it without state"
 	rowsNeedSavepoint  = "%s. The change needs a savepoint, and %s"
 	rowsInFlightWays   = "When the job works off its input in time, restart it. If it never does, first give the old version more parallelism or a longer execution.checkpointing.timeout"
+	setFlinkBack       = "Flink %s may be unable to read the state of Flink %s: set flinkVersion back to %q"
+	thenContinuesFrom  = ", then the job continues from "
 	flinkTooOld        = "Flink %s cannot read the state of Flink %s. Set flinkVersion back, or restart the job from a snapshot of Flink %s"
 	anOperator         = "an operator"
 	stateTooNarrow     = "parallelism %d is too high for %s, whose state allows at most %d. Set spec.parallelism to %d or less. For more, start without state: set spec.upgradeMode to stateless"
@@ -111,17 +113,22 @@ func OfOtherFormat(why flink.SwitchObstacle) flink.Explanation {
 	return Advising(Own(otherFormat, why.Reason()), flink.RemedyRestart)
 }
 
-// OfSlowerStop explains why a stop took a savepoint, if a person would expect none. It is empty otherwise.
-func OfSlowerStop(format string, proof flink.StopProof) flink.Explanation {
-	if proof.Obstacle == "" || proof.Obstacle == flink.SwitchSmall {
-		return flink.Explanation{}
-	}
-	return LedBy(fmt.Sprintf(format, proof.Reason()), Naming(proof.Damage.File))
-}
-
 // OfOlderFlink explains why a version of Flink cannot start from the state of a later one.
 func OfOlderFlink(wanted, writer string) flink.Explanation {
 	return Advising(Own(flinkTooOld, wanted, writer, wanted), flink.RemedyRestartFromPath)
+}
+
+// OfOtherFlink explains why one major version of Flink may be unable to restore a snapshot of another. It is empty if both are the same.
+func OfOtherFlink(own, writer, snapshot string) flink.Explanation {
+	switch {
+	case flink.Newer(writer, own):
+		return OfOlderFlink(own, writer)
+	case flink.Newer(own, writer):
+		e := Own(setFlinkBack, own, writer, writer)
+		e.Detail += thenContinuesFrom + snapshot
+		return e
+	}
+	return flink.Explanation{}
 }
 
 // OfNarrowState explains why the state of a vertex does not allow a parallelism.

@@ -2,11 +2,13 @@ package watch
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
 // StalledAfter is for how long a trouble may last until the job is called stalled.
@@ -167,4 +169,20 @@ func (f Instability) Reason() string {
 		return "CrashLoop"
 	}
 	return "TasksNotRunning"
+}
+
+const stoppedByHealing = "the healing rule %s has stopped it: %s"
+
+// ExplainStop explains why healing stops the job.
+func (f Instability) ExplainStop(h flink.Hopeless) flink.Explanation {
+	e := explain.Naming(h.Why)
+	if h.Advice == "" {
+		return e
+	}
+	e.Why = fmt.Sprintf(stoppedByHealing, h.Rule, h.Advice)
+	e.Quote.Text = h.Said
+	if f.Count > 0 && !OfProcess(f.Cause) {
+		e.Quote = failure.QuoteOf(f.Cause, failure.AtRunning)
+	}
+	return e
 }

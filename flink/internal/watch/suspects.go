@@ -4,9 +4,11 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/internal/blame"
 )
 
 // Suspects are the records at which a job has failed lately, the newest first. Parallel tasks can take turns.
@@ -28,15 +30,15 @@ func (s Suspects) after(record flink.FailedRecord) Suspects {
 	return s
 }
 
-// IsOfTheProgram reports whether a record can be the cause of the failures.
-func (f Instability) IsOfTheProgram() bool {
+// isOfTheProgram reports whether a record can be the cause of the failures.
+func (f Instability) isOfTheProgram() bool {
 	v := f.verdict()
 	return v.Kind != failure.Transient && !v.Outside() && !OfProcess(f.Cause)
 }
 
 // IsStuckAtRecord reports whether the job gets no further than some record.
 func (f Instability) IsStuckAtRecord() bool {
-	return f.Lasts() && (f.Suspects.Proven.IsProven() || f.Count >= lossesInLoop && f.IsOfTheProgram())
+	return f.Lasts() && (f.Suspects.Proven.IsProven() || f.Count >= lossesInLoop && f.isOfTheProgram())
 }
 
 // maxRanges is the number of partitions that an explanation names.
@@ -56,4 +58,18 @@ func (f Instability) Unsaved(before string, a *flink.SourcesObserved) string {
 		return before
 	}
 	return strings.Join(ranges, "; ")
+}
+
+// relatedSkips is for how long after a skip another bad record is taken as one of many.
+const relatedSkips = 24 * time.Hour
+
+// Blame adds to the explanation of a job that keeps failing which records can be the cause. sinceSkip is the age of its last skip.
+func (f Instability) Blame(e flink.Explanation, spec flink.Spec, unsaved string, sinceSkip time.Duration) flink.Explanation {
+	if isTold := f.Lasts() && e.Quote.Exception == f.Cause.Class; !isTold || !f.isOfTheProgram() {
+		return e
+	}
+	return blame.Explain(e, blame.Facts{
+		SQL: spec.SQL, Cause: f.Cause, Failures: f.Count, Proven: f.Suspects.Proven, Unsaved: unsaved,
+		MayCheck: spec.Check != flink.CheckNever, HasOthers: f.Suspects.Places[1] != "" || sinceSkip < relatedSkips,
+	})
 }
