@@ -16,8 +16,8 @@ func withEachFieldSet[T any](t *testing.T) T {
 		case v.Type() == reflect.TypeFor[time.Time]():
 			v.Set(reflect.ValueOf(time.Unix(1, 0)))
 		case v.Kind() == reflect.Struct:
-			for i := range v.NumField() {
-				fill(v.Field(i))
+			for _, field := range v.Fields() {
+				fill(field)
 			}
 		case v.Kind() == reflect.Array:
 			fill(v.Index(0))
