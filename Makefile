@@ -361,10 +361,10 @@ test-package: need-flink cosign ## install from dist/ and run a job; publish, si
 explore: ## 1,000 random checks of each property, and 2,000 seeds of the simulation; a quarter: COUNT=500; SEEDS=1-500
 	export GOGC=400 RAPID_CHECKS=$$((($(or $(COUNT),2000) + 1) / 2)) $(if $(SEED),RAPID_SEED=$(SEED))
 	go test -count=1 -timeout 2h ./flink/... ./hub/store ./internal/manifest ./internal/wire
-	$(if $(SEEDS),go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(SEEDS),SEED=$$(($(or $(SEED),RANDOM) * 2000)) e2e/sim/seeds.sh $(or $(COUNT),2000) TestMix)
+	$(if $(SEEDS),go test -count=1 -timeout 2h ./e2e/sim -run TestMix -seeds $(SEEDS),SEED=$$(($(or $(SEED),RANDOM) * 2000)) e2e/sim/seeds.sh $(or $(COUNT),2000))
 
 .PHONY: seeds
-seeds: ## 5,000 seeds of the simulation that follow from the commit's hash; COUNT=200 MIX=TestFencedMix CORES=1
+seeds: ## 5,000 seeds of all mixes of the simulation that follow from the commit's hash; COUNT=200 MIX=TestFencedMix CORES=1
 	@e2e/sim/seeds.sh '$(COUNT)' '$(MIX)'
 
 .PHONY: fuzz

@@ -5,8 +5,6 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
-
-	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 var midMoveSeeds = flag.String("mid-move-seeds", "", "seeds of TestAClusterIsLostInMidMove")
@@ -14,14 +12,16 @@ var midMoveSeeds = flag.String("mid-move-seeds", "", "seeds of TestAClusterIsLos
 // TestAClusterIsLostInMidMove destroys one end of a move or a failover, which the steps of TestMix seldom do.
 func TestAClusterIsLostInMidMove(t *testing.T) {
 	t.Parallel()
-	playMixes(t, "mid-move-seeds", seedsOr(*midMoveSeeds, 40), func(seed uint64) mix {
-		m, r := newMix(seed), rand.New(rand.NewPCG(seed, 4))
-		m.steps = []step{m.steps[0], {verb{do: (*scenario).loseEndOfMove}, r.Uint64(), settle}}
-		if r.IntN(2) == 0 {
-			m.failover.Mode = flink.FailoverManual
-		}
-		return m
-	})
+	playMixes(t, "mid-move-seeds", seedsOr(*midMoveSeeds, 40), newMidMoveMix)
+}
+
+func newMidMoveMix(seed uint64) mix {
+	m, r := newMix(seed), rand.New(rand.NewPCG(seed, 4))
+	m.steps = []step{m.steps[0], {verb{do: (*scenario).loseEndOfMove}, r.Uint64(), settle}}
+	if r.IntN(2) == 0 {
+		return m.withManualFailovers()
+	}
+	return m
 }
 
 // loseEndOfMove may cut the cluster off first, so that it works for a while without the hub's knowledge.

@@ -38,6 +38,12 @@ func (m mix) withFences() mix {
 	return m
 }
 
+// withManualFailovers has fences, and leaves each failover to the user.
+func (m mix) withManualFailovers() mix {
+	m.failover = flink.Failover{Mode: flink.FailoverManual}
+	return m
+}
+
 // In 9099 the only other version ran, but never settled. In 9269 the checkpoint of a failover is deleted while the newest spec is wrong.
 func TestSeedsThatOnceFailed(t *testing.T) {
 	t.Parallel()

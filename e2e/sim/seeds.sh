@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
 # Runs COUNT seeds of a mix on all cores. Without SEED, the first one follows from the commit's hash, so nobody chooses them.
 set -euo pipefail
-count=${1:-5000} mix=${2:-TestMix} cores=${CORES:-$(getconf _NPROCESSORS_ONLN)} part=25
+count=${1:-5000} mix=${2:-TestAllMixes} cores=${CORES:-$(getconf _NPROCESSORS_ONLN)} part=25
 
 fail() { echo "$1" >&2; exit 2; }
 [[ $count =~ ^[1-9][0-9]{0,8}$ ]] || fail "COUNT=$count: must be a number of seeds, such as 5000"
 [[ $cores =~ ^[1-9][0-9]*$ ]] || fail "CORES=$cores: must be a number of processes, such as 2"
 case $mix in
+TestAllMixes) flag=all-seeds ;;
 TestMix) flag=seeds ;;
 TestFencedMix) flag=fenced-seeds ;;
 TestRestoreInAMix) flag=restore-seeds ;;
 TestAClusterIsLostInMidMove) flag=mid-move-seeds ;;
-*) fail "MIX=$mix: must be TestMix, TestFencedMix, TestRestoreInAMix or TestAClusterIsLostInMidMove" ;;
+*) fail "MIX=$mix: must be TestAllMixes, TestMix, TestFencedMix, TestRestoreInAMix or TestAClusterIsLostInMidMove" ;;
 esac
 
 cd "$(dirname "$0")/../.."
@@ -48,5 +49,6 @@ done < <(
 		echo "$from" $((from + part > last ? last : from + part - 1))
 	done | xargs -n 2 -P "$cores" bash -c 'run_part "$@"' _
 )
+{ grep -oh 'has the mix .*' "$logs"/*.log || true; } | sort | uniq -c | sed 's/has the mix/seeds with the mix/'
 echo "$mix at $commit: $failed of $ran seeds failed"
 ((failed == 0 && ran == count))
