@@ -43,6 +43,8 @@ type Head struct {
 	// Term, Run and Number order the heads of a job. Number counts within the run.
 	Term, Run int32 `json:",omitzero"`
 	Number    int64 `json:",omitzero"`
+	// Forgone is set if a stateless version has started without it, and has neither saved nor settled since.
+	Forgone bool `json:",omitzero"`
 }
 
 // VerdictKind is what came of a version.

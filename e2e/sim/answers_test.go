@@ -151,9 +151,6 @@ func (s *scenario) readAnswer(args []string, asked []*request, out string, code 
 	case slices.Contains(args, "--dry-run"):
 	case args[0] == "restart" && !strings.Contains(out, "The hub adds no restart"):
 		s.endRequests("was overtaken", func(r *request) bool { return r.isRestart() && !isOwn(r) })
-		if len(asked) > 0 {
-			s.reopenUnreportedConsents()
-		}
 	case args[0] == "allow-change" && valueOf(args, "--id") == "": // the hub has chosen it
 		s.oracle.with(func() { asked[0].consent.ID = s.spec().StateChange.ID })
 	}
@@ -167,26 +164,6 @@ func (s *scenario) readAnswer(args []string, asked []*request, out string, code 
 		s.breaks(countsOnce, "the restart has succeeded, and no run has started by it")
 	}
 	s.deliverEnds()
-}
-
-// reopenUnreportedConsents follows a restart that gives up the state of a lost cluster. Only that state could tell that the cluster
-// has used a consent, so the consent counts again if the user is shown it as open.
-func (s *scenario) reopenUnreportedConsents() {
-	isUsedInLostTerm := func(r *request) bool {
-		_, isLost := s.oracle.lostAt[r.usedIn]
-		return r.allows == changedState && r.isUsed && isLost
-	}
-	if len(s.requests(isUsedInLostTerm)) == 0 {
-		return
-	}
-	why, _ := s.world.Command(s.t.Context(), "", "why", jobName)
-	s.oracle.with(func() {
-		for _, r := range s.oracle.requests {
-			if isUsedInLostTerm(r) && r.isIn(why, stillOpen) {
-				r.isUsed, r.end = false, nil
-			}
-		}
-	})
 }
 
 // forget drops requests that the hub has not taken.
@@ -254,16 +231,13 @@ func (r *request) isIn(text, words string) bool {
 }
 
 func (s *scenario) readSpec() {
-	st, spec, term := s.job.GetStatus(), s.spec(), s.shownRun().Term
+	st, spec := s.job.GetStatus(), s.spec()
 	s.oracle.with(func() {
 		if change := st.GetRefusedChange(); change.GetGeneration() == s.job.GetMetadata().GetGeneration() {
 			s.oracle.refused[change.GetId()] = spec
 		}
 		for _, r := range s.oracle.requests {
 			r.wasInSpec = r.wasInSpec || r.consent.ID != "" && r.consent == consentOf(spec)
-			if r.setting != nil && r.isOpen() {
-				r.lastTerm = term
-			}
 		}
 	})
 	s.endRequests("has left the spec", func(r *request) bool {

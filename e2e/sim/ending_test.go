@@ -125,7 +125,7 @@ func (s *scenario) needsPerson() bool {
 		return true
 	}
 	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0]) ||
-		!s.takesState(s.settledLast()) || s.failedOverWithoutState() || s.failoverFindsStateLeftBehind() || s.wasNeverReported() ||
+		!s.takesState(s.settledLast()) || s.failedOverWithoutState() || s.wasNeverReported() ||
 		s.emptyStartIsInDoubt()
 }
 
@@ -142,18 +142,6 @@ func (s *scenario) emptyStartIsInDoubt() bool {
 func (s *scenario) wasNeverReported() bool {
 	st := s.job.GetStatus()
 	return s.isLost() && st.GetRecordedGeneration() == 0 && strings.Contains(st.GetMessage(), "never reported where it keeps")
-}
-
-// failoverFindsStateLeftBehind reports whether a failover asks about a snapshot that the job did not take along when it moved with
-// a stateless spec.
-func (s *scenario) failoverFindsStateLeftBehind() bool {
-	var state sim.File
-	term := s.shownRun().Term
-	s.oracle.with(func() { state = s.oracle.newest(term) })
-	left := s.requests(func(r *request) bool {
-		return r.allows == emptyStart && r.setting != nil && state.Run.Term < r.lastTerm
-	})
-	return s.isLost() && state.Path != "" && len(left) > 0 && strings.Contains(s.job.GetStatus().GetMessage(), "newest state is not certain")
 }
 
 // failedOverWithoutState reports whether a stateless edit came with the job's failover, which therefore has looked for no state.

@@ -35,7 +35,6 @@ type request struct {
 
 	wasInSpec   bool      // the hub has shown the consent in the job's spec
 	metFailover bool      // the restart was there during a failover
-	lastTerm    int32     // of the job while the setting was in force
 	startedBy   flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
 	isUsed      bool
 	from        string // the snapshot of that start
@@ -143,11 +142,12 @@ func (o *oracle) names(r *request, l loss, start sim.Event) bool {
 }
 
 func (o *oracle) counts(r *request, start sim.Event) bool {
-	arrivedStateless := r.allows == emptyStart && o.newest(start.Launch.Run.Term).Run.Term < r.lastTerm
 	switch {
+	case r.allows == emptyStart && r.setting != nil && !r.setting(start.Launch.Spec):
+		return false
 	case r.isUsed:
-		return o.cannotKnowOfUse(r, start) || o.isConsentStillShown(r, start)
-	case !r.startedBy.IsZero(), arrivedStateless:
+		return o.cannotKnowOfUse(r, start) || o.wasUsedInVain(r, start)
+	case !r.startedBy.IsZero():
 		return true
 	case r.setting != nil && !r.setting(start.Launch.Spec):
 		return false
@@ -164,14 +164,13 @@ func (o *oracle) cannotKnowOfUse(r *request, start sim.Event) bool {
 	return isLost && r.from == start.File.Path && (term < r.usedIn || term > r.usedIn && !r.isRestart())
 }
 
-// isConsentStillShown reports whether a start after a failover takes a consent whose end the lost cluster could not report. That
-// is right only if the first loss is void: its version was given up, or a person has named the state to go back to.
-func (o *oracle) isConsentStillShown(r *request, start sim.Event) bool {
+// wasUsedInVain reports whether a start after a failover takes a consent with which the lost cluster has only tried a version, and
+// given it up. Its loss never came about, and the state that the job has shows no trace of that try.
+func (o *oracle) wasUsedInVain(r *request, start sim.Event) bool {
 	_, isLost := o.lostAt[r.usedIn]
 	leftAt, hasLeft := o.leftAt[o.clusters[o.terms[r.usedIn]]]
 	isUnreported := isLost && hasLeft && leftAt.Before(r.usedAt)
-	isNamed := slices.ContainsFunc(o.requests, func(named *request) bool { return o.names(named, otherSnapshot, start) && !named.isUsed })
-	return isUnreported && (r.wasGivenUp || isNamed) && !r.isRestart() && start.Launch.Run.Term > r.usedIn
+	return isUnreported && r.wasGivenUp && !r.isRestart() && start.Launch.Run.Term > r.usedIn
 }
 
 func (o *oracle) forbid(l loss, start sim.Event) {

@@ -49,7 +49,18 @@ func byRank[T ~string](a, b T, ranks ...T) int {
 func compareHeads(a, b flink.Head) int {
 	return cmp.Or(cmp.Compare(a.Term, b.Term), cmp.Compare(a.Run, b.Run), cmp.Compare(a.Number, b.Number),
 		byRank(a.Kind, b.Kind, flink.HeadEmptied, flink.HeadKnown, flink.HeadMayBeOlder, flink.HeadFinished),
-		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Snapshot, b.Snapshot))
+		cmp.Compare(a.Generation, b.Generation), cmp.Compare(a.Snapshot, b.Snapshot), compareFlags(a.Forgone, b.Forgone))
+}
+
+// compareFlags has the set one last.
+func compareFlags(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
 }
 
 func compareVersions(a, b flink.Verdict) int {

@@ -25,6 +25,18 @@ func OpenIn(h flink.History) (open Open) {
 	return open
 }
 
+// For leaves out an arrival that a version does not start from. A stateless one starts from it only if a person has chosen it.
+func (o Open) For(spec flink.Spec) Open {
+	if !spec.Stateful() && !isChoice(o.Arrival) {
+		o.Arrival = flink.Intent{}
+	}
+	return o
+}
+
+func isChoice(arrival flink.Intent) bool {
+	return arrival.By == flink.IntentByPerson && arrival.Kind != flink.IntentStateNotKnown
+}
+
 // Naming is the intent that names the state of the next run; zero: none does.
 func (o Open) Naming() flink.Intent {
 	if o.Restart.From != "" {
@@ -80,8 +92,8 @@ type Start struct {
 
 // Next says how the next run of an order starts. It reads Generation, Restart and Spec of the order.
 func Next(h flink.History, o flink.Order) Start {
-	s := Start{Open: OpenIn(h), Ran: h.Head.Generation}
-	s.Basis, s.From = stateOf(h.Head, s.Open, o)
+	s := Start{Open: OpenIn(h).For(o.Spec), Ran: h.Head.Generation}
+	s.Basis, s.From = stateOf(h, s.Open, o)
 	for _, v := range slices.Backward(h.Versions) {
 		if s.Verdict == "" && v.Generation == o.Generation && v.Restart == o.Restart {
 			s.Verdict = v.Kind
@@ -98,7 +110,8 @@ func NextOf(j flink.Job) Start {
 	return Next(j.History, flink.Order{Generation: j.Generation, Restart: j.Restart, Spec: j.Spec})
 }
 
-func stateOf(head flink.Head, open Open, o flink.Order) (Basis, string) {
+func stateOf(h flink.History, open Open, o flink.Order) (Basis, string) {
+	head := h.Head
 	stateless, isNewGeneration := !o.Spec.Stateful(), head.Generation != 0 && head.Generation != o.Generation
 	switch {
 	case open.Naming().IsOpen():
@@ -107,7 +120,7 @@ func stateOf(head flink.Head, open Open, o flink.Order) (Basis, string) {
 		return AskPerson, ""
 	case head.Kind == flink.HeadEmptied:
 		return Emptied, ""
-	case stateless && isNewGeneration:
+	case stateless && (isNewGeneration || head.Forgone || hasOnlyItsArrival(h)):
 		return ByMode, ""
 	case head.Kind == flink.HeadKnown:
 		return FromHead, head.Snapshot
@@ -119,6 +132,32 @@ func stateOf(head flink.Head, open Open, o flink.Order) (Basis, string) {
 		return FromSpec, flink.NormalizePath(o.Spec.StartFrom.Snapshot)
 	}
 	return FirstRun, ""
+}
+
+// hasOnlyItsArrival reports whether the job's state is still what a move, a failover or an undelete has brought along.
+func hasOnlyItsArrival(h flink.History) bool {
+	arrival := Last(h, flink.Intent.IsArrival)
+	named := Last(h, func(i flink.Intent) bool { return i.IsRestart() && i.From != "" && i.Outcome == flink.IntentDone })
+	isHead := arrival.From != "" && flink.SamePath(arrival.From, h.Head.Snapshot) && named.ID.Restart < arrival.ID.Restart
+	return !isChoice(arrival) && (arrival.IsOpen() || isHead)
+}
+
+// FindOwnState returns the state that a job without a run takes along: a snapshot, flink.FromNothing, or empty if it has none yet.
+// If that is not known for certain, it returns the last one seen.
+func FindOwnState(h flink.History) (from string, isKnown bool) {
+	if arrival := OpenIn(h).Arrival; arrival.IsOpen() {
+		return arrival.From, arrival.Kind != flink.IntentStateNotKnown
+	}
+	switch h.Head.Kind {
+	case flink.HeadNone:
+		return "", true
+	case flink.HeadEmptied:
+		return flink.FromNothing, true
+	case flink.HeadFinished:
+		return "", false
+	default:
+		return h.Head.Snapshot, IsAtRest(&h)
+	}
 }
 
 // Judged is a history with a verdict.

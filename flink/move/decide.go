@@ -53,7 +53,7 @@ type Cluster struct {
 func (c Cluster) Lost() bool { return c.Removed || c.Banned }
 
 // Agent is what the release of an agent can do. One that is not known counts as the newest.
-type Agent struct{ Known, Fences, Offers, Fallbacks, Histories bool }
+type Agent struct{ Known, Fences, Offers, Fallbacks, Histories, KeepsHeads bool }
 
 // Report is what a cluster last said of the job.
 type Report struct {

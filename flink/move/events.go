@@ -86,6 +86,8 @@ func (d *draft) facts(m Move) Facts {
 		Stateful: runsWithState || becomesStateful, Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
 		Named:               append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot),
 		RestartCanWait:      cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended && d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
+		KeepsHead:           d.keepsHeads(m.To),
+		Head:                j.History.Head,
 		CalledOff:           calledOff(j.History),
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),

@@ -143,7 +143,7 @@ func (f *failover) awaitState(facts Facts) {
 		f.askAgain(facts.Now, facts.Target.Check.Explanation())
 	case passed && fenceIsOpen:
 		f.awaitFence(facts)
-	case passed && !listed && listMayCome && f.leavesChoiceOpen(facts):
+	case passed && !listed && listMayCome && (f.leavesChoiceOpen(facts) || !facts.Stateful && facts.KeepsHead):
 	case passed && (listed || !needsList):
 		f.chooseState(facts)
 	case passed && f.Below == "":
@@ -219,6 +219,9 @@ func (f *failover) carryOut(d *draft) {
 	switch target := d.clusters[f.To]; {
 	case f.Phase == Preparing:
 		f.followChoice(d)
+		if f.Chosen != "" {
+			d.endConsentOpenSince(f.Began)
+		}
 		f.Fences, f.Storage = target.Agent.Fences && f.Below != "", ""
 		if target.ReadsCopy {
 			f.Storage = flink.StorageCopy
@@ -232,7 +235,10 @@ func (f *failover) carryOut(d *draft) {
 		how := stateIsOwn
 		if f.Chosen == "" { // the search has found the state after it
 			d.close(d.open().Restart, flink.IntentNotKnown)
-		} else if facts := d.facts(f.stored()); f.leavesChoiceOpen(facts) {
+		} else {
+			d.endConsentOpenSince(f.Began)
+		}
+		if facts := d.facts(f.stored()); f.StartsEmpty || f.leavesChoiceOpen(facts) {
 			how = f.takeOwnState(facts)
 		}
 		if arrival := d.pendingArrival(); arrival.Kind == flink.IntentStateNotKnown {

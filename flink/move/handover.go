@@ -78,8 +78,12 @@ func (h *handover) arrive(d *draft, how certainty) {
 	h.switchSpec(d, h.To)
 	j.Requests = slices.DeleteFunc(slices.Clone(j.Requests), func(r flink.Request) bool { return r.Verb != flink.HoldTuning })
 	from := h.startsFrom()
-	if !j.RunningSpec().Stateful() {
+	switch {
+	case j.RunningSpec().Stateful():
+	case !d.keepsHeads(h.To):
 		from = ""
+	case from == "" && how == stateIsOwn:
+		from, how = d.findOwnState()
 	}
 	h.TargetRestart = d.unusedRestart(h.TargetRestart)
 	if h.Chosen != "" {

@@ -157,6 +157,24 @@ func (d *draft) keepsHistories(cluster string) bool {
 	return agent.Known && agent.Histories
 }
 
+// keepsHeads reports whether a cluster can be given the state of a stateless job. An agent of release 1.0 would start from it.
+func (d *draft) keepsHeads(cluster string) bool {
+	agent := d.clusters[cluster].Agent
+	return agent.Known && agent.KeepsHeads
+}
+
+// findOwnState returns the state that the job has at its holder, where it runs no longer.
+func (d *draft) findOwnState() (string, certainty) {
+	if arrival := d.pendingArrival(); arrival.IsArrival() {
+		return arrival.From, stateIsOwn // bringState passes its doubt on
+	}
+	from, isKnown := history.FindOwnState(d.job.History)
+	if !isKnown {
+		return from, stateIsNotKnown
+	}
+	return from, stateIsOwn
+}
+
 // leavesChoiceOpen reports whether the job arrives with its own state, and its restart stays a request that can end. A job that
 // starts at once takes the choice as its state.
 func (f *failover) leavesChoiceOpen(facts Facts) bool {
@@ -173,6 +191,7 @@ func (f *failover) takeOwnState(facts Facts) certainty {
 	}
 	if !flink.IsNothing(state.path) {
 		f.Snapshot, f.SnapshotAt = state.path, state.at
+		f.Final = f.Final || f.StartsEmpty && f.isBehindFence(facts)
 	}
 	return stateIsOwn
 }

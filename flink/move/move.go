@@ -167,8 +167,12 @@ func (m *plannedMove) carryOut(d *draft) {
 		if wasStateless && !j.RunningSpec().Stateful() {
 			m.Snapshot = "" // of its stop, if the hub did not know yet that it is stateless; the target has run without it
 		}
+		from, how := m.Snapshot, stateIsOwn
+		if wasStateless && d.keepsHeads(m.To) && d.keepsHeads(m.From) {
+			from, how = d.findOwnState()
+		}
 		term := d.nextTerm()
-		d.bringState(term, m.TargetRestart+1, m.Snapshot, stateIsOwn)
+		d.bringState(term, m.TargetRestart+1, from, how)
 		d.assign(m.From, term, "came back")
 		d.order(tombstone(j.Job), m.To, m.Arrival)
 	case Moved, Failed:

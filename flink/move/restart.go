@@ -35,7 +35,10 @@ type Restarted struct {
 	Named bool // a person has named its snapshot
 }
 
-func (Restarted) decide(d *draft) {
+func (e Restarted) decide(d *draft) {
+	if e.Named {
+		d.endConsentOfLostCluster()
+	}
 	j, st := &d.job, d.holderSaid().Status
 	j.Wish = d.wish() // for a released hub
 	if j.FailsOver() {

@@ -21,6 +21,7 @@ type search struct {
 	SnapshotAt  time.Time // what the job did since is done again
 	Final       bool      // the snapshot was chosen behind the fence, and no other one of the source may replace it
 	Doubted     string    // the job came with this snapshot, and only a person may choose it
+	StartsEmpty bool      // the job's version is stateless, so it only keeps the snapshot, and waits for no certainty
 	// ChoiceGivenIn is the first term that was told to start from a person's choice; 0: none was.
 	ChoiceGivenIn int32
 	// Unusable is the last snapshot that the job could not start from. Missing: it could not be read.
@@ -73,10 +74,14 @@ func (f *failover) chooseState(facts Facts) {
 	if f.choiceWasCarriedOut(have) {
 		f.Chosen = ""
 	}
+	f.StartsEmpty = f.Chosen == "" && !facts.Stateful && facts.KeepsHead
 	if f.Chosen == "" {
 		state = f.newestState(facts)
 	}
 	switch next := cmp.Or(f.Chosen, state.path); {
+	case f.StartsEmpty:
+		f.Ready, f.Wish = true, Wish{}
+		f.enter(Starting, facts.Now, "")
 	case state.doubt != "":
 		f.askAgain(facts.Now, "its newest state is not certain: "+state.doubt+f.candidates(have, state.path))
 	case !have.DamageOf(next).IsZero():
@@ -87,7 +92,7 @@ func (f *failover) chooseState(facts Facts) {
 		f.askAgain(facts.Now, f.UnusableWhy)
 	default:
 		if f.Chosen == "" {
-			f.Snapshot, f.SnapshotAt, f.Final = state.path, state.at, sign.Marked && sign.State != "" && f.Storage != flink.StorageCopy
+			f.Snapshot, f.SnapshotAt, f.Final = state.path, state.at, f.isBehindFence(facts)
 		}
 		if state.at.After(f.StopsAt) && state.at.Before(facts.Now) && !f.StopsAt.IsZero() {
 			f.StopsAt = state.at // it has worked for longer than its agent could report
@@ -95,6 +100,12 @@ func (f *failover) chooseState(facts Facts) {
 		f.Ready, f.Wish = true, Wish{}
 		f.enter(Starting, facts.Now, "")
 	}
+}
+
+// isBehindFence reports whether the lost cluster can commit nothing that the target's list lacks.
+func (f *failover) isBehindFence(facts Facts) bool {
+	sign := f.sign(facts.Target)
+	return sign.Marked && sign.State != "" && f.Storage != flink.StorageCopy
 }
 
 // looksAtOtherTerm reports whether the list shows a term that the hub has lost, and prepares the request that deals with it. The job
@@ -141,7 +152,7 @@ func (f *failover) choiceWasCarriedOut(have flink.Inventory) bool {
 }
 
 func (f *failover) newestState(facts Facts) found {
-	if !facts.Stateful {
+	if !facts.Stateful && !facts.KeepsHead {
 		return found{}
 	}
 	have, sign := facts.Target.Inventory, f.sign(facts.Target)
@@ -165,6 +176,8 @@ func (f *failover) newestState(facts Facts) found {
 	case savedNothing && f.startedInVain(sign, facts.CalledOff):
 		state.doubt = "its last run tried the restart " + fromWords(sign.Origin) + ", which has ended since"
 		return state
+	case savedNothing && isForgoneBy(facts.Head, watched, sign.Run):
+		return found{path: facts.Head.Snapshot}
 	case savedNothing && sign.Origin != "": // it has given up what the run before it saved later
 		state = f.originOf(sign, facts.Named, state.path == "")
 		state.place = place{term: watched, run: sign.Run}
@@ -179,6 +192,11 @@ func (f *failover) newestState(facts Facts) found {
 		state.doubt = f.notStored()
 	}
 	return state
+}
+
+// isForgoneBy reports whether a run has only tried a stateless version. If it has saved nothing, the head is still the job's state.
+func isForgoneBy(head flink.Head, term, run int32) bool {
+	return head.Forgone && head.Term == term && head.Run == run
 }
 
 // startedInVain reports whether the last run started from what no open intent names, and is not the job's state.

@@ -64,6 +64,7 @@ type Move struct {
 	Fences                       bool        `json:",omitzero"`  // the target is asked to watch the source's term in Below, and in a Rescue to fence it
 	Final                        bool        `json:",omitzero"`  // of a Rescue: Snapshot was chosen behind the fence, and no later one may replace it
 	Doubted                      string      `json:",omitzero"`  // of a Rescue: the job came with this snapshot, and only a person may choose it
+	StartsEmpty                  bool        `json:",omitzero"`  // of a Rescue: its version is stateless, so the job only keeps Snapshot
 	ChoiceGivenIn                int32       `json:",omitzero"`  // of a Rescue: the first term that was told to start from Chosen
 	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read
 	LostTerms                    bool        `json:",omitzero"`  // of a Rescue: the job may have had terms that the hub does not know
@@ -138,7 +139,7 @@ func (m Move) asFailover() *failover {
 	return &failover{handover: m.handover(), Fences: m.Fences, Storage: m.Storage, search: search{
 		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
 		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing, Doubted: m.Doubted,
-		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn,
+		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn, StartsEmpty: m.StartsEmpty,
 	}}
 }
 
@@ -149,6 +150,7 @@ func (f *failover) stored() Move {
 	m.SnapshotAt, m.Final, m.Unusable, m.UnusableWhy, m.Missing = f.SnapshotAt, f.Final, f.Unusable, f.UnusableWhy, f.Missing
 	m.Doubted, m.ChoiceGivenIn = f.Doubted, f.ChoiceGivenIn
 	m.Refused = f.Refused
+	m.StartsEmpty = f.StartsEmpty
 	return m
 }
 
@@ -268,6 +270,10 @@ type Facts struct {
 	CalledOff string
 	// RestartCanWait is set if the job arrives suspended, at an agent that keeps its restart open.
 	RestartCanWait bool
+	// KeepsHead is set if the target keeps the state of a job whose version is stateless.
+	KeepsHead bool
+	// Head is the job's state as its cluster has last reported it.
+	Head flink.Head
 }
 
 // Next is the move after what is known now. changed: there is something to record and to tell.

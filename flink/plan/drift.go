@@ -94,7 +94,10 @@ func (p *facts) launchOf(r *RunRecord) flink.Launch {
 
 // snapshotSchemes are those of the snapshots that a run may start from. A run is warmed before its snapshot is chosen.
 func (p *facts) snapshotSchemes(r *RunRecord) []string {
-	paths := []string{r.Intended, p.m.Snapshot.Path, p.namedPath()}
+	paths := []string{r.Intended, p.open().For(r.Spec).NamedPath()}
+	if r.Spec.Stateful() {
+		paths = append(paths, p.m.Snapshot.Path)
+	}
 	if c := p.m.Current; c != nil {
 		paths = append(paths, c.Spec.StateStorage.Root)
 	}

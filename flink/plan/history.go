@@ -42,10 +42,12 @@ func (p *facts) head() flink.Head {
 	case c == nil:
 		return h
 	case c.End != nil && !c.End.Listed:
-		h.Kind, h.Snapshot = flink.HeadMayBeOlder, or(m.Snapshot.Path, h.Snapshot)
+		h.Kind, h.Snapshot = flink.HeadMayBeOlder, or(m.Snapshot.Path, or(c.Forgoes.Path, h.Snapshot))
 	case !m.Snapshot.IsZero():
 		h.Kind, h.Snapshot = flink.HeadKnown, m.Snapshot.Path
 	case h.Kind == flink.HeadMayBeOlder:
+	case !c.Forgoes.IsZero() && (live(c) || c.End.Kind != EndFinished):
+		h.Kind, h.Snapshot, h.Forgone = flink.HeadKnown, c.Forgoes.Path, true
 	case m.HadSnapshot:
 		h.Kind = flink.HeadFinished
 	case c.Emptied:

@@ -10,7 +10,7 @@ import (
 
 // namesStart reports whether an intent names the state of the next run. Not so while the run that was made for it may have saved.
 func (p *facts) namesStart() bool {
-	i, c := p.open().Naming(), p.m.Current
+	i, c := p.open().For(p.order.Spec).Naming(), p.m.Current
 	isUnderWay := c != nil && c.Intents.Start == i.ID && (c.End == nil || !c.End.Listed)
 	return i.IsOpen() && !isUnderWay
 }

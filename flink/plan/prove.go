@@ -203,7 +203,6 @@ func (p *ledger) proven(c *RunRecord) {
 	case p.m.Snapshot.Run == c.Run && !p.m.Snapshot.IsZero():
 	case c.Intended == "":
 		p.forgo(c)
-		p.startedEmpty()
 	case !flink.SamePath(p.m.Snapshot.Path, c.Intended):
 		p.startedFrom(c.Intended)
 	}

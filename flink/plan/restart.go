@@ -18,7 +18,7 @@ func (p *ledger) beginIntents(r *RunRecord) {
 	p.m.History.Head = flink.Head{Generation: head.Generation}
 	switch c := p.m.Current; {
 	case naming.IsArrival():
-		p.carriedOut(r, naming)
+		p.carriedOut(r, naming, p.namedPath())
 	case naming.IsOpen() && head.Kind == flink.HeadMayBeOlder:
 		p.m.History.Head, p.m.StartedFrom = head, p.order.Restart
 		p.m.Snapshot, p.m.HadSnapshot = flink.Snapshot{}, true
@@ -32,13 +32,13 @@ func (p *ledger) beginIntents(r *RunRecord) {
 // hasStarted records that the current run has carried out its restart, even one that was withdrawn meanwhile.
 func (p *ledger) hasStarted() {
 	if c := p.m.Current; c != nil && !c.Intents.Start.IsZero() && !p.seeks(c) {
-		p.carriedOut(c, history.Find(p.m.History, c.Intents.Start))
+		p.carriedOut(c, history.Find(p.m.History, c.Intents.Start), c.Intended)
 		c.Unsaved, c.Intents.Start = c.Intents.Start, flink.IntentID{}
 	}
 }
 
-// carriedOut makes what an intent has named the job's state.
-func (p *ledger) carriedOut(r *RunRecord, i flink.Intent) {
+// carriedOut makes what an intent has named the job's state. An empty path is no state.
+func (p *ledger) carriedOut(r *RunRecord, i flink.Intent, path string) {
 	if p.closeIntent(i, flink.IntentDone); i.From == "" {
 		return
 	}
@@ -46,9 +46,9 @@ func (p *ledger) carriedOut(r *RunRecord, i flink.Intent) {
 		r.Instead = snapshotAt(p.open().ArrivalPath())
 		p.closeIntent(arrival, flink.IntentOvertaken)
 	}
-	p.m.History.Head, r.Emptied, r.Forgoes = flink.Head{Generation: p.m.History.Head.Generation}, r.Intended == "", flink.Snapshot{}
+	p.m.History.Head, r.Emptied, r.Forgoes = flink.Head{Generation: p.m.History.Head.Generation}, path == "", flink.Snapshot{}
 	if p.m.Snapshot, p.m.HadSnapshot = (flink.Snapshot{}), false; !r.Emptied {
-		p.startedFrom(r.Intended)
+		p.startedFrom(path)
 	}
 }
 
@@ -67,10 +67,13 @@ func (p *ledger) takenBack(c *RunRecord) {
 	p.m.Snapshot, p.m.HadSnapshot, c.Emptied, c.Unsaved = c.Instead, true, false, flink.IntentID{}
 }
 
-// hasSaved records that no restart of the current run can be taken back any more.
+// hasSaved records that the current run has the job's state: no restart can be taken back, and what the job came with is obsolete.
 func (p *ledger) hasSaved() {
 	p.noteSavedSeek(p.m.Current)
 	p.hasStarted()
+	if arrival := p.open().Arrival; arrival.Kind == flink.IntentStateNotKnown && arrival.Term <= p.m.Current.Run.Term {
+		p.closeIntent(arrival, flink.IntentOvertaken)
+	}
 	p.m.Current.Unsaved, p.m.Current.Forgoes, p.m.Predecessor = flink.IntentID{}, flink.Snapshot{}, nil
 }
 

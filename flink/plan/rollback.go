@@ -29,7 +29,7 @@ const (
 type StableRecord struct {
 	Version
 	Snapshot flink.Snapshot // its newest when a later version took over, which may have started without state
-	Unused   flink.Snapshot `json:",omitzero"` // the job's newest when a later version started without state
+	Unused   flink.Snapshot `json:",omitzero"` // of release 1.0: the job's newest when a later version started without state
 	Untried  bool           `json:",omitzero"` // it settled in another cluster, and nothing of the job has run here yet
 	Failing  flink.Run      `json:",omitzero"` // of a later version, which fails more often than once in each settle time
 }
@@ -119,10 +119,16 @@ func (c *RunRecord) hasRun() bool {
 // which state the job continues.
 func (p *facts) returns() bool {
 	c, f := p.m.Current, p.m.Refused
-	if c == nil || c.End == nil || !p.refused() || f.needsSnapshot() || p.open().AwaitsPerson() {
+	if c == nil || c.End == nil || !p.refused() || f.needsSnapshot() || p.returnAwaitsPerson() {
 		return false
 	}
 	return p.returnsToPredecessor(c) || p.unsettled(c) || p.namedFailed(c)
+}
+
+// returnAwaitsPerson reports whether the job has arrived without a known state, which the last good version would need.
+func (p *facts) returnAwaitsPerson() bool {
+	s := p.m.Stable
+	return p.open().AwaitsPerson() && (s == nil || s.Spec.Stateful())
 }
 
 // namedFailed reports whether a run could not start from the snapshot that a restart named, while the job has a state of its own.
@@ -229,21 +235,15 @@ func returnAtOnce(p *pass, _ *RunRecord) *Plan {
 
 func (p *ledger) returnsToStable() {
 	p.m.Failures, p.m.RetryAt = 0, time.Time{}
+	if state := p.forgone(); !state.IsZero() {
+		p.continueFrom(state)
+	}
 	kind := p.head().Kind
 	hasNoState := p.m.Snapshot.IsZero() && kind != flink.HeadMayBeOlder && kind != flink.HeadEmptied
 	if s := p.m.Stable; hasNoState && s != nil {
 		p.m.Snapshot = cmp.Or(s.Unused, s.Snapshot)
 		p.m.HadSnapshot = p.m.HadSnapshot || !p.m.Snapshot.IsZero()
 	}
-}
-
-// startedEmpty keeps the job's last state for a return.
-func (p *ledger) startedEmpty() {
-	if s := p.m.Stable; s != nil && !p.m.Snapshot.IsZero() {
-		p.m.Stable = new(*s)
-		p.m.Stable.Unused = p.m.Snapshot
-	}
-	p.m.Snapshot = flink.Snapshot{}
 }
 
 // checkReturn asks whether the last good version can take the state that the failed one wrote. If not, nobody guesses.

@@ -12,7 +12,7 @@ func (p *facts) asksAtStart(r *RunRecord) bool {
 	if p.m.Stable == nil && !hasSaved && !p.arrived() {
 		return true
 	}
-	isArriving := p.open().Arrival.Kind != ""
+	isArriving := p.open().For(r.Spec).Arrival.Kind != ""
 	return r.Phase == PhaseWarming && p.isUnsettledEdit(r) && !isArriving
 }
 

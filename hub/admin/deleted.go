@@ -102,7 +102,7 @@ func (s *service) UndeleteJob(ctx context.Context, req *adminv1.UndeleteJobReque
 // wayToRun is the advice for a job that has come back suspended.
 func wayToRun(j flink.Job) string {
 	resume := fmt.Sprintf("To run it: `waterwheel resume %s`", j.Name)
-	if !history.OpenIn(j.History).AwaitsPerson() {
+	if !history.OpenIn(j.History).For(j.Spec).AwaitsPerson() {
 		return resume
 	}
 

@@ -118,7 +118,7 @@ func showMove(view *store.View, m move.Move) *flinkv1.Move {
 		From: from.Name, To: to.Name, Phase: string(m.Phase), BeganAt: stamp(m.Began), Since: stamp(m.Since), Message: flink.WithoutAdvice(m.Why),
 		Snapshot: m.Snapshot, SnapshotAt: stamp(m.SnapshotAt), By: m.By, Failover: m.IsFailover(),
 	}
-	if m.Chosen != "" {
+	if m.Chosen != "" || m.StartsEmpty {
 		b.Snapshot, b.SnapshotAt = m.Chosen, nil
 	}
 	if flink.IsNothing(b.Snapshot) {

@@ -77,6 +77,7 @@ func (s *Service) clusterFacts(r reader, j store.Job, uid string) move.Cluster {
 	c.Agent.Offers, _ = s.offers(uid, j.UID, feed.Offers)
 	c.Agent.Fallbacks, _ = s.offers(uid, j.UID, feed.Fallbacks)
 	c.Agent.Histories, _ = s.offers(uid, j.UID, feed.Histories)
+	c.Agent.KeepsHeads, _ = s.offers(uid, j.UID, feed.KeepsHeads)
 	return c
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
+	"github.com/waterwheel-io/waterwheel/internal/feed"
 )
 
 // dropDeleted drops a job that a person has deleted, and keeps what an undelete needs. hasEnded: its agent has said so, or it never
@@ -25,7 +26,7 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	}
 	head := j.History.Head
 	deleted.Snapshot = cmp.Or(s.world(t, j, t.Now()).ArrivedWith(), last.Path, head.Snapshot)
-	if arrival := history.OpenIn(j.History).Arrival; arrival.Kind == flink.IntentStateNotKnown || arrival.By == flink.IntentByUndeleteInDoubt {
+	if arrival := history.OpenIn(j.History).For(j.Spec).Arrival; arrival.Kind == flink.IntentStateNotKnown || arrival.By == flink.IntentByUndeleteInDoubt {
 		deleted.Doubt = cmp.Or(deleted.Doubt, store.DoubtUnsaved)
 	}
 	deleted = afterFailovers(t, movable(t, j), deleted)
@@ -166,13 +167,19 @@ func (s *Service) Undelete(ctx context.Context, who string, deleted store.Delete
 		j := newJob(t, uid, c.want)
 		j.UndeletedSlots = deleted.Slots
 		j.KeptJars, j.History = remains.KeptJars, history.Undeleted(remains.Job.History)
-		if i, mayHaveState := arrivalOf(deleted); mayHaveState && want.Spec.Stateful() {
+		i, mayHaveState := arrivalOf(deleted)
+		if !want.Spec.Stateful() {
+			keepsHeads, isKnown := s.offers(o.home.UID, uid, feed.KeepsHeads)
+			i, mayHaveState = keptArrivalOf(deleted, remains.Job.History)
+			mayHaveState = mayHaveState && keepsHeads && isKnown
+		}
+		if mayHaveState {
 			i.Term, i.Who, i.At = 1, who, t.Now()
 			j.Restart, j.History = 1, history.Arrived(j.History, i)
 		}
 		t.ForgetDeletedJob(deleted.UID)
 		job, err = s.create(t, j, o.home)
-		t.Note(fmt.Sprintf("%s as %s on cluster %s%s", deleted.UID, uid, o.home.Name, restartText(history.OpenIn(j.History).Arrival.From, false)))
+		t.Note(fmt.Sprintf("%s as %s on cluster %s%s", deleted.UID, uid, o.home.Name, restartText(history.OpenIn(j.History).For(j.Spec).Arrival.From, false)))
 		return err
 	})
 	if err != nil {
@@ -193,6 +200,17 @@ func arrivalOf(deleted store.DeletedJob) (arrival flink.Intent, mayHaveState boo
 	}
 	arrival.Kind = flink.IntentStateNotKnown
 	return arrival, deleted.Doubt == store.DoubtMayRun || deleted.Doubt == store.DoubtUnsaved
+}
+
+// keptArrivalOf is arrivalOf for a stateless version. No doubt suspends it, since it starts empty anyway.
+func keptArrivalOf(deleted store.DeletedJob, h flink.History) (arrival flink.Intent, mayHaveState bool) {
+	from, isKnown := history.FindOwnState(h)
+	arrival = history.NewStart(1, from, flink.IntentByUndelete)
+	if !isKnown || deleted.Doubt != "" {
+		arrival.Kind = flink.IntentStateNotKnown
+		return arrival, true
+	}
+	return arrival, from != ""
 }
 
 func nameTaken(have store.Job, deleted store.DeletedJob) *Conflict {

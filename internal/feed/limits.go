@@ -46,6 +46,8 @@ const (
 	RehearsalFiles uint64 = 1 << 23
 	// InputPasts is the feature of an agent whose jobs remember their skips, and know the source of a place.
 	InputPasts uint64 = 1 << 26
+	// KeepsHeads is the feature of an agent whose stateless versions start empty beside the state that their job arrives with.
+	KeepsHeads uint64 = 1 << 27
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

@@ -219,7 +219,7 @@ func (f Facts) moveEntry(m move.Move) Entry {
 	kind, said := Move, verdict{"In progress", Busy, ""}
 	hasArrived := m.Phase == move.Moved || m.Phase == move.Tidying
 	switch {
-	case hasArrived && m.IsFailover() && (m.StartsFrom() == "" || flink.IsNothing(m.StartsFrom())):
+	case hasArrived && m.IsFailover() && (m.StartsEmpty || m.StartsFrom() == "" || flink.IsNothing(m.StartsFrom())):
 		said = verdict{"Failed over", Warning, "The job started without state."}
 	case hasArrived && m.IsFailover():
 		said = verdict{"Failed over", Warning, "The job continued from a snapshot, and read the rows after it again."}

@@ -56,6 +56,7 @@ func HistoryToProto(h *flink.History) *flinkv1.History {
 	if head := h.Head; head != (flink.Head{}) {
 		p.Head = flinkv1.Head_builder{
 			Kind: string(head.Kind), Snapshot: head.Snapshot, Generation: head.Generation, Term: head.Term, Run: head.Run, Number: head.Number,
+			Forgone: head.Forgone,
 		}.Build()
 	}
 	for _, v := range h.Versions {
@@ -82,7 +83,7 @@ func HistoryFromProto(p *flinkv1.History) *flink.History {
 	head, versions, intents := p.GetHead(), p.GetVersions(), p.GetIntents()
 	h := &flink.History{Head: flink.Head{
 		Kind: flink.HeadKind(head.GetKind()), Snapshot: head.GetSnapshot(), Generation: head.GetGeneration(),
-		Term: head.GetTerm(), Run: head.GetRun(), Number: head.GetNumber(),
+		Term: head.GetTerm(), Run: head.GetRun(), Number: head.GetNumber(), Forgone: head.GetForgone(),
 	}}
 	for _, v := range versions[max(0, len(versions)-maxHistoryList):] {
 		h.Versions = append(h.Versions, flink.Verdict{

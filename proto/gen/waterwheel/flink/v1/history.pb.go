@@ -135,6 +135,7 @@ type Head struct {
 	xxx_hidden_Term       int32                  `protobuf:"varint,4,opt,name=term"`
 	xxx_hidden_Run        int32                  `protobuf:"varint,5,opt,name=run"`
 	xxx_hidden_Number     int64                  `protobuf:"varint,6,opt,name=number"`
+	xxx_hidden_Forgone    bool                   `protobuf:"varint,7,opt,name=forgone"`
 	unknownFields         protoimpl.UnknownFields
 	sizeCache             protoimpl.SizeCache
 }
@@ -206,6 +207,13 @@ func (x *Head) GetNumber() int64 {
 	return 0
 }
 
+func (x *Head) GetForgone() bool {
+	if x != nil {
+		return x.xxx_hidden_Forgone
+	}
+	return false
+}
+
 func (x *Head) SetKind(v string) {
 	x.xxx_hidden_Kind = v
 }
@@ -230,6 +238,10 @@ func (x *Head) SetNumber(v int64) {
 	x.xxx_hidden_Number = v
 }
 
+func (x *Head) SetForgone(v bool) {
+	x.xxx_hidden_Forgone = v
+}
+
 type Head_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -245,6 +257,8 @@ type Head_builder struct {
 	Run int32
 	// Orders the heads of one run.
 	Number int64
+	// A stateless version has started without it, and has neither saved nor settled since.
+	Forgone bool
 }
 
 func (b0 Head_builder) Build() *Head {
@@ -257,6 +271,7 @@ func (b0 Head_builder) Build() *Head {
 	x.xxx_hidden_Term = b.Term
 	x.xxx_hidden_Run = b.Run
 	x.xxx_hidden_Number = b.Number
+	x.xxx_hidden_Forgone = b.Forgone
 	return m0
 }
 
@@ -1064,7 +1079,7 @@ const file_waterwheel_flink_v1_history_proto_rawDesc = "" +
 	"\aHistory\x12-\n" +
 	"\x04head\x18\x01 \x01(\v2\x19.waterwheel.flink.v1.HeadR\x04head\x12?\n" +
 	"\bversions\x18\x02 \x03(\v2#.waterwheel.flink.v1.VersionVerdictR\bversions\x125\n" +
-	"\aintents\x18\x03 \x03(\v2\x1b.waterwheel.flink.v1.IntentR\aintents\"\x94\x01\n" +
+	"\aintents\x18\x03 \x03(\v2\x1b.waterwheel.flink.v1.IntentR\aintents\"\xae\x01\n" +
 	"\x04Head\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x1a\n" +
 	"\bsnapshot\x18\x02 \x01(\tR\bsnapshot\x12\x1e\n" +
@@ -1073,7 +1088,8 @@ const file_waterwheel_flink_v1_history_proto_rawDesc = "" +
 	"generation\x12\x12\n" +
 	"\x04term\x18\x04 \x01(\x05R\x04term\x12\x10\n" +
 	"\x03run\x18\x05 \x01(\x05R\x03run\x12\x16\n" +
-	"\x06number\x18\x06 \x01(\x03R\x06number\"\x9a\x01\n" +
+	"\x06number\x18\x06 \x01(\x03R\x06number\x12\x18\n" +
+	"\aforgone\x18\a \x01(\bR\aforgone\"\x9a\x01\n" +
 	"\x0eVersionVerdict\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x01 \x01(\x05R\n" +

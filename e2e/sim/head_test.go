@@ -1,0 +1,139 @@
+package sim_test
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/sim"
+	"github.com/waterwheel-io/waterwheel/flink"
+)
+
+// departures take a job to another cluster, or give it another uid.
+var departures = map[string]func(*scenario){
+	"a move": func(s *scenario) { s.moveTo("south") },
+	"two moves": func(s *scenario) {
+		s.moveTo("south")
+		s.wait(settle)
+		s.moveTo("west")
+	},
+	"a failover": (*scenario).loseHolder,
+	"a move and a failover": func(s *scenario) {
+		s.moveTo("south")
+		s.wait(settle)
+		s.loseHolder()
+	},
+	"an undelete": func(s *scenario) { s.deleteAndUndelete("cancel") },
+}
+
+func playEachDeparture(t *testing.T, steps func(s *scenario, depart func())) {
+	t.Helper()
+	for name, depart := range departures {
+		for _, mode := range []string{"", flink.FailoverManual} {
+			t.Run(fmt.Sprintf("%s, fenced %t", name, mode != ""), func(t *testing.T) {
+				t.Parallel()
+				play(t, func(spec *flink.Spec) { spec.Failover.Mode = mode }, func(s *scenario) {
+					steps(s, func() {
+						depart(s)
+						s.wait(2 * settle)
+					})
+				}).check(t)
+			})
+		}
+	}
+}
+
+func (s *scenario) setMode(mode string) {
+	s.edit(func(spec *flink.Spec) { spec.UpgradeMode = mode })
+	s.wait(5 * time.Second)
+}
+
+func TestAJobKeepsItsStateUntilAStatelessVersionHasSaved(t *testing.T) {
+	t.Parallel()
+	playEachDeparture(t, func(s *scenario, depart func()) {
+		s.succeeds("suspend clicks --wait")
+		saved := s.job.GetStatus().GetSnapshot().GetPath()
+		s.setMode(flink.UpgradeStateless)
+		depart()
+		s.setMode(flink.UpgradeSavepoint)
+		s.succeeds("resume clicks --wait")
+		if from := s.startedFrom(); from.Path != saved {
+			s.breaks(newestState, "the job has started from %q, want %s", from.Path, saved)
+		}
+	})
+}
+
+func TestAStatelessVersionStartsEmptyWhereItArrives(t *testing.T) {
+	t.Parallel()
+	playEachDeparture(t, func(s *scenario, depart func()) {
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.Works); spec.UpgradeMode = flink.UpgradeStateless })
+		s.runsClass(sim.Works)
+		depart()
+		s.runsClass(sim.Works)
+		if from := s.startedFrom(); !from.IsZero() {
+			s.breaks(newestState, "the job has started from %s, want no state", from.Path)
+		}
+		if out, _ := s.world.Command(s.t.Context(), "", "describe", "move", jobName); s.job.GetStatus().HasMove() {
+			s.omits(out, "Snapshot:")
+		}
+	})
+}
+
+// The stateless run has begun, and has had no time for a checkpoint.
+func TestAJobKeepsItsStateWhileAStatelessVersionOnlyRuns(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"a move", "a failover"} {
+		t.Run(name, func(t *testing.T) {
+			play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, func(s *scenario) {
+				s.succeeds("suspend clicks --wait")
+				saved := s.job.GetStatus().GetSnapshot().GetPath()
+				s.edit(func(spec *flink.Spec) { spec.UpgradeMode, spec.Checkpointing.Interval = flink.UpgradeStateless, "10m" })
+				s.succeeds("resume clicks --wait")
+				s.succeeds("suspend clicks --wait")
+				departures[name](s)
+				s.wait(2 * settle)
+				s.edit(func(spec *flink.Spec) { spec.UpgradeMode, spec.Checkpointing.Interval = flink.UpgradeSavepoint, "10s" })
+				s.succeeds("resume clicks --wait")
+				if from := s.startedFrom(); from.Path != saved {
+					s.breaks(newestState, "the job has started from %q, want %s", from.Path, saved)
+				}
+			}).check(t)
+		})
+	}
+}
+
+// The cut-off cluster may have used the consent. Only its state could tell, and the person gives that state up.
+func TestASnapshotThatIsNamedAroundAFailoverEndsAnOpenConsent(t *testing.T) {
+	t.Parallel()
+	for name, steps := range map[string]func(s *scenario, restart func()){
+		"during it": func(s *scenario, restart func()) {
+			s.stopAgent("south")
+			s.failOver("south")
+			restart()
+			s.startAgent("south")
+		},
+		"after it": func(s *scenario, restart func()) {
+			s.succeeds("suspend clicks")
+			s.failOver("south")
+			s.wait(2 * settle)
+			restart()
+			s.succeeds("resume clicks")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, func(s *scenario) {
+				before := s.oldSavepoint()
+				s.deploy(sim.OtherMeaning)
+				s.succeeds("allow-change clicks --state empty --wait=false --id " + s.offers("rollback", "empty", "keep"))
+				s.wait(time.Second)
+				s.cutOff("north")
+				s.wait(2 * settle)
+				if len(s.requests(func(r *request) bool { return r.isUsed })) == 0 {
+					s.t.Error("the cut-off cluster has not used the consent")
+				}
+				steps(s, func() { s.succeeds("restart clicks --from " + before) })
+				s.wait(2 * settle)
+			}).check(t)
+		})
+	}
+}

@@ -1,0 +1,73 @@
+//go:build e2e && !kind
+
+package suite
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+)
+
+// No stateless run begins before the job has its earlier spec again. The one after the second move still starts empty.
+func TestMoveKeepsTheStateOfAJobWithAStatelessSpec(t *testing.T) {
+	env := setup(t)
+	job := env.NewJob("head").Start(t)
+	moveAsStateless := func(to string) {
+		job.WaitCheckpoint(t)
+		job.Suspend(t)
+		job.Spec.UpgradeMode = "stateless"
+		job.Apply(t)
+		env.Run(t, "move", job.Name, "--to", to, timeout)
+		job.Spec.Cluster = to
+	}
+
+	moveAsStateless(env.Clusters[1])
+	job.Spec.UpgradeMode = "savepoint"
+	job.Resume(t)
+	job.CheckLedger(t)
+
+	moveAsStateless(env.Clusters[0])
+	job.Spec.State = "running"
+	job.Apply(t)
+	job.WaitReady(t)
+	if from := job.Flink(t).Restored; from != "" {
+		t.Errorf("the stateless version has started from %s", from)
+	}
+}
+
+func TestFailoverDoesNotLetAConsentCountTwice(t *testing.T) {
+	const totals = `CREATE TABLE paid (k INT, v INT) WITH ('connector' = 'datagen', 'rows-per-second' = '10', 'fields.k.min' = '1', 'fields.k.max' = '3');
+CREATE TABLE totals (k INT, v INT) WITH ('connector' = 'blackhole');
+INSERT INTO totals SELECT k, %s(v) FROM paid GROUP BY k`
+	env := setup(t)
+	lost := env.Clusters[0]
+	job := env.NewJob("consent")
+	job.Spec.SQL = fmt.Sprintf(totals, "MAX")
+	waitFenced(t, job.Start(t))
+	job.WaitCheckpoint(t)
+	job.Suspend(t)
+	before := job.Status.Snapshot.Path
+	job.Resume(t)
+	job.Spec.SQL = fmt.Sprintf(totals, "MIN")
+	job.Apply(t)
+	job.Wait(t, "refused", func(o framework.Object) bool { return o.Status.RefusedChange.ID != "" })
+	first, run := job.Status.RefusedChange.ID, job.Status.Run
+
+	env.Run(t, "allow-change", job.Name, "--id", first, "--state", "empty", "--wait=false")
+	job.Wait(t, "told of the consent", func(o framework.Object) bool { return o.Status.RecordedGeneration == o.Metadata.Generation })
+	env.Partition(t, lost)
+	job.WaitAgent(t, "saved with the consent", func(s framework.Status) bool { return s.Run > run && s.Flink.Checkpoints > 0 })
+	env.Run(t, "suspend", job.Name, "--wait=false")
+	framework.Undo(t, func() { env.Run(t, "uncordon", lost) })
+	waitWitness(t, env, job, "still running, last sign ")
+	env.Run(t, "failover", lost, "--to", env.Clusters[1], "--confirm-it-is-down", timeout)
+	job.Spec.Cluster = env.Clusters[1]
+
+	says(t, env.Run(t, "why", job.Name), "is still open")
+	env.Run(t, "restart", job.Name, "--from", before)
+	env.Run(t, "resume", job.Name, "--wait=false")
+	job.Wait(t, "in need of a new consent", func(o framework.Object) bool {
+		return o.Status.RefusedChange.ID != "" && o.Status.RefusedChange.ID != first
+	})
+}
