@@ -120,7 +120,7 @@ func stateOf(h flink.History, open Open, o flink.Order) (Basis, string) {
 		return AskPerson, ""
 	case head.Kind == flink.HeadEmptied:
 		return Emptied, ""
-	case stateless && (isNewGeneration || head.Forgone || hasOnlyItsArrival(h)):
+	case stateless && (isNewGeneration || head.Forgone || HasOnlyItsArrival(h)):
 		return ByMode, ""
 	case head.Kind == flink.HeadKnown:
 		return FromHead, head.Snapshot
@@ -134,8 +134,8 @@ func stateOf(h flink.History, open Open, o flink.Order) (Basis, string) {
 	return FirstRun, ""
 }
 
-// hasOnlyItsArrival reports whether the job's state is still what a move, a failover or an undelete has brought along.
-func hasOnlyItsArrival(h flink.History) bool {
+// HasOnlyItsArrival reports whether the job's state is still what a move, a failover or an undelete has brought along.
+func HasOnlyItsArrival(h flink.History) bool {
 	arrival := Last(h, flink.Intent.IsArrival)
 	named := Last(h, func(i flink.Intent) bool { return i.IsRestart() && i.From != "" && i.Outcome == flink.IntentDone })
 	isHead := arrival.From != "" && flink.SamePath(arrival.From, h.Head.Snapshot) && named.ID.Restart < arrival.ID.Restart

@@ -225,7 +225,7 @@ func backOff(p *pass, c *RunRecord) *Plan {
 		return nil
 	}
 	st := flink.Failing
-	if !p.m.HadSnapshot && c.Phase != PhaseProven {
+	if !p.hasWorkedBefore(c) && c.Phase != PhaseProven {
 		st = flink.Starting
 	}
 	stalled := ""

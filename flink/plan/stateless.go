@@ -1,6 +1,9 @@
 package plan
 
-import "github.com/waterwheel-io/waterwheel/flink"
+import (
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
+)
 
 // A stateless version gives up the job's state only once it has saved or settled. Before that it has committed nothing, so a
 // version that keeps state continues where the job was.
@@ -11,6 +14,11 @@ func (p *ledger) forgo(c *RunRecord) {
 		c.Forgoes = p.m.Snapshot
 	}
 	p.forgetSnapshot()
+}
+
+// hasWorkedBefore reports whether a run continues a job that has had state. A stateless version begins anew where it arrives.
+func (p *facts) hasWorkedBefore(r *RunRecord) bool {
+	return p.m.HadSnapshot && (r.Spec.Stateful() || !history.HasOnlyItsArrival(p.history()))
 }
 
 // forgone is the state that the job can still go back to; zero: there is none. It may have run elsewhere since an earlier term.

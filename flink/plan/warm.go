@@ -228,7 +228,7 @@ func (p *facts) preflight(r *RunRecord, snapshot string) Preflight {
 // over already: nothing else runs, and what kept it from coming up may pass.
 func (p *pass) giveUp(r *RunRecord, why string) *Plan {
 	p.gaveUp(why)
-	if p.m.Failures >= maxStarts && !r.Good && (r != p.m.Current || !p.m.HadSnapshot) {
+	if p.m.Failures >= maxStarts && !r.Good && (r != p.m.Current || !p.hasWorkedBefore(r)) {
 		p.refuse(r, "StartFailed", afterStarts(p.m.Failures, quoting(why, failure.AtStart)))
 		if v := failure.ClassifyCause(&flink.Cause{Message: why}, failure.AtStart); v.Away() || r.Phase == PhaseSubmitted {
 			p.retryLater()
@@ -273,7 +273,7 @@ func (p *facts) state(r *RunRecord) flink.JobState {
 		return p.healing()
 	case r != p.m.Current:
 		return p.goingOn() // the old run still works
-	case p.m.Failures > 0 && p.m.HadSnapshot:
+	case p.m.Failures > 0 && p.hasWorkedBefore(r):
 		return flink.Failing
 	case r.Run.Run > 1 && r.Intended != "":
 		return flink.Upgrading
