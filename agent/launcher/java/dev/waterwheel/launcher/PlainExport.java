@@ -7,6 +7,8 @@ import static dev.waterwheel.internals.GraphMembers.SAVED_MAX_PARALLELISM;
 
 import dev.waterwheel.launcher.connectors.Connectors;
 import dev.waterwheel.launcher.connectors.SinkConnector;
+import dev.waterwheel.launcher.guard.GraphStore;
+import dev.waterwheel.launcher.guard.ProgramGraph;
 import dev.waterwheel.launcher.input.RunPast;
 import dev.waterwheel.launcher.input.SourcePast;
 import dev.waterwheel.launcher.program.UserCode;
@@ -78,6 +80,7 @@ public final class PlainExport {
         PlainOptions options = new PlainOptions(config.toMap(), request.written, parallelism);
         CheckpointMetadata metadata = metadata(request.from);
         if (request.statements.isEmpty()) {
+            narrowLoneTasks(metadata, GraphStore.read(request.from));
             return write(metadata, request, "options.yaml", describeSkips(request, metadata, "# ") + options.asYaml());
         }
         if (metadata.getOperatorStates().stream().anyMatch(SnapshotView::hasRowsInFlight)) {
@@ -90,6 +93,20 @@ public final class PlainExport {
         String script = describeSkips(request, metadata, "-- ") + options.asStatements() + "\n"
                 + plan.get("script").asText();
         return write(withOperators(metadata, plan.get("operators")), request, "job.sql", script);
+    }
+
+    /** Plain Flink takes the state of an operator that runs alone only with a max parallelism of 1. The graph may be null. */
+    private static void narrowLoneTasks(CheckpointMetadata metadata, ProgramGraph graph) {
+        for (OperatorState state : metadata.getOperatorStates()) {
+            String id = state.getOperatorID().toHexString();
+            boolean isAlone = graph != null && graph.operator(id) != null && graph.operator(id).alone;
+            boolean hasKeys = state.getStates().stream()
+                    .anyMatch(task -> task.getManagedKeyedState().hasState()
+                            || task.getRawKeyedState().hasState());
+            if (isAlone && !hasKeys) {
+                SAVED_MAX_PARALLELISM.set(state, 1);
+            }
+        }
     }
 
     /** Plain Flink knows no skips. Takes what a comment begins with. */

@@ -115,6 +115,7 @@ final class GraphReader {
         SourceLines lines = new SourceLines(classes);
         for (StreamNode node : graph.getStreamNodes()) {
             Operator operator = reader.read.get(node.getId());
+            operator.alone = KeyGroups.isInLoneTask(node, graph);
             if (operator.stateful && !operator.named) {
                 operator.whereabouts = reader.findWhereabouts(node, lines);
             }

@@ -89,6 +89,10 @@ public final class KeyGroups {
         });
     }
 
+    static boolean isInLoneTask(StreamNode node, StreamGraph graph) {
+        return node.getParallelism() == 1 && runsAlone(headOf(node, graph));
+    }
+
     private static boolean runsAlone(StreamNode node) {
         return maxOf(node) == 1 && node.getParallelism() == 1;
     }

@@ -68,6 +68,10 @@ public final class ProgramGraph {
         /** The planner of the Table API made it. */
         public boolean table;
 
+        /** The program gives its task a max parallelism of 1. Its state can have another one, see {@link KeyGroups}. */
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        public boolean alone;
+
         public Role role = Role.OTHER;
 
         /** Of its class, or that of its connector. */
