@@ -14,18 +14,18 @@ func TestMoveKeepsTheStateOfAJobWithAStatelessSpec(t *testing.T) {
 	env := setup(t)
 	job := env.NewJob("head").Start(t)
 	moveAsStateless := func(to string) {
-		job.WaitCheckpoint(t)
-		job.Suspend(t)
 		job.Spec.UpgradeMode = "stateless"
 		job.Apply(t)
 		env.Run(t, "move", job.Name, "--to", to, timeout)
 		job.Spec.Cluster = to
 	}
 
+	job.WaitCheckpoint(t)
+	job.Suspend(t)
 	moveAsStateless(env.Clusters[1])
 	job.Spec.UpgradeMode = "savepoint"
 	job.Resume(t)
-	job.CheckLedger(t)
+	job.CheckLedger(t) // which suspends the job
 
 	moveAsStateless(env.Clusters[0])
 	job.Spec.State = "running"
@@ -58,9 +58,9 @@ INSERT INTO totals SELECT k, %s(v) FROM paid GROUP BY k`
 	job.Wait(t, "told of the consent", func(o framework.Object) bool { return o.Status.RecordedGeneration == o.Metadata.Generation })
 	env.Partition(t, lost)
 	job.WaitAgent(t, "saved with the consent", func(s framework.Status) bool { return s.Run > run && s.Flink.Checkpoints > 0 })
+	waitWitness(t, env, job, "still running, last sign ")
 	env.Run(t, "suspend", job.Name, "--wait=false")
 	framework.Undo(t, func() { env.Run(t, "uncordon", lost) })
-	waitWitness(t, env, job, "still running, last sign ")
 	env.Run(t, "failover", lost, "--to", env.Clusters[1], "--confirm-it-is-down", timeout)
 	job.Spec.Cluster = env.Clusters[1]
 
