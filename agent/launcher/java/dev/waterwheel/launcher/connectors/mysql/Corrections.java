@@ -23,6 +23,7 @@ final class Corrections {
     private static final String CDC = "org/apache/flink/cdc/connectors/mysql/debezium/";
     private static final String LOG_READER = CDC + "reader/BinlogSplitReader";
     private static final String CHUNK_READER = CDC + "reader/SnapshotSplitReader";
+    private static final String SPLIT_READER = "org/apache/flink/cdc/connectors/mysql/source/reader/MySqlSplitReader";
 
     private Corrections() {}
 
@@ -34,6 +35,7 @@ final class Corrections {
             classes.correct("a TRUNCATE is not noticed", Corrections::noteTruncates);
         }
         classes.correct("the first read in chunks can lose a change", Corrections::correctChunks);
+        classes.correct("the first read can stand still after a restore", Corrections::renewChunkReaders);
         classes.correct("a source stops late under a backlog", Corrections::correctEnd);
         classes.correct("a restored job can leave connections", Corrections::prepareEnd);
         EngineCorrections.apply(classes);
@@ -92,6 +94,11 @@ final class Corrections {
                         "$3.primaryKeyColumnNames()"));
         patch.in(CHUNK_READER, "createBackfillBinlogSplit")
                 .afterCall("getLowWatermark", call(Chunks.class, "chooseStart", "result"));
+    }
+
+    private static void renewChunkReaders(Patch patch) {
+        patch.in(SPLIT_READER, "pollSplitRecords")
+                .replaceCall("poll", call(Chunks.class, "takeNext", "this.currentReader"));
     }
 
     private static void prepareEnd(Patch patch) {

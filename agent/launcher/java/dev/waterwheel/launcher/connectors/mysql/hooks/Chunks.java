@@ -68,6 +68,16 @@ public final class Chunks {
         return settled;
     }
 
+    /**
+     * A reader that has read one chunk never gets the changes of another: it stays stopped, or its old listener stops it. After a restore
+     * two chunks can wait. The second then stays in the queue, so the source closes the reader and makes a new one.
+     */
+    public static Object takeNext(Deque<?> waiting, Object reader) {
+        boolean hasReadAChunk =
+                reader != null && reader.getClass().getSimpleName().equals("SnapshotSplitReader");
+        return hasReadAChunk ? null : waiting.poll();
+    }
+
     public static Object chooseStart(Object own) {
         return START.get() == null ? own : START.get().offset;
     }
