@@ -27,7 +27,8 @@ func rowsDoNotFlow(f *Facts, _ *flink.Explanation) (finding, bool) {
 			found.leads = one.Kind == flink.RowsSkipped // no edit helps a job that fails for it
 		}
 		places = append(places, placeOf(one)+": "+figuresOf(one))
-		found.addsToQuote = found.addsToQuote || needsOwnerOfDatabase(one)
+		asksToAcceptAGap := one.Kind == flink.RowsSkipped || one.Kind == flink.RowsMayBeSkipped
+		found.addsToQuote = found.addsToQuote || needsOwnerOfDatabase(one) || asksToAcceptAGap
 		if !slices.ContainsFunc(f.Status.Findings[:i], func(other flink.Finding) bool { return meaning(other) == meaning(one) }) {
 			found.says = sentences(found.says, meaning(one))
 			found.remedies = append(found.remedies, f.remediesFor(one)...)

@@ -86,6 +86,22 @@ func TestARereadNamesItsSinksAndTheWayToAnExactTable(t *testing.T) {
 	}
 }
 
+func TestTheCauseOfARestartDoesNotHideAGap(t *testing.T) {
+	got := report.Of(report.Facts{
+		Job: report.Job{Name: "pulse", IsSQL: true},
+		Status: flink.Status{
+			State: flink.Running, Explanation: &flink.Explanation{Quote: flink.Quote{Text: "the TaskManager is gone"}},
+			Findings: []flink.Finding{{Kind: flink.RowsMayBeSkipped, Cause: flink.CauseReadAgain, Origin: "orders_copy"}},
+		},
+		Cluster: report.Cluster{Freshness: report.Live}, Caller: report.AllRights(),
+	})
+	for _, want := range []string{"the TaskManager is gone", "can stay in orders_copy"} {
+		if !strings.Contains(got.Quote.Text, want) {
+			t.Errorf("%q is not in: %s", want, got.Quote.Text)
+		}
+	}
+}
+
 func TestANoteCallsNobodyAndNoFirstRemedyGivesUpState(t *testing.T) {
 	for _, note := range []flink.Finding{
 		{Kind: flink.NotWatched, Cause: flink.CauseNoAnswer},
