@@ -91,14 +91,7 @@ func Undeleted(deleted flink.History) (h flink.History) {
 
 // Arrived records the state that a term begins with. An arrival without From says that the job has none.
 func Arrived(h flink.History, arrival flink.Intent) flink.History {
-	h.Head = flink.Head{Term: arrival.Term, Generation: h.Head.Generation}
-	if arrival.From == "" && arrival.Kind != flink.IntentStateNotKnown {
-		return h
-	}
-	if arrival.Kind == flink.IntentStartFrom {
-		h.Head.Kind, h.Head.Snapshot = flink.HeadKnown, arrival.From
-	}
-	return With(h, arrival)
+	return Record(Local{History: h}, Ordered{Arrival: arrival}).History
 }
 
 // NamesOnlyState reports whether the open restart names a snapshot for a job that has no other state.

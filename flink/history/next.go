@@ -91,9 +91,12 @@ type Start struct {
 }
 
 // Next says how the next run of an order starts. It reads Generation, Restart and Spec of the order.
-func Next(h flink.History, o flink.Order) Start {
-	s := Start{Open: OpenIn(h).For(o.Spec), Ran: h.Head.Generation}
-	s.Basis, s.From = stateOf(h, s.Open, o)
+func Next(h flink.History, o flink.Order) Start { return NextAfter(h, h.Head.Generation, o) }
+
+// NextAfter is Next for an agent that knows better which generation the run follows.
+func NextAfter(h flink.History, ran int32, o flink.Order) Start {
+	s := Start{Open: OpenIn(h).For(o.Spec), Ran: ran}
+	s.Basis, s.From = stateOf(h, s, o)
 	for _, v := range slices.Backward(h.Versions) {
 		if s.Verdict == "" && v.Generation == o.Generation && v.Restart == o.Restart {
 			s.Verdict = v.Kind
@@ -110,9 +113,9 @@ func NextOf(j flink.Job) Start {
 	return Next(j.History, flink.Order{Generation: j.Generation, Restart: j.Restart, Spec: j.Spec})
 }
 
-func stateOf(h flink.History, open Open, o flink.Order) (Basis, string) {
-	head := h.Head
-	stateless, isNewGeneration := !o.Spec.Stateful(), head.Generation != 0 && head.Generation != o.Generation
+func stateOf(h flink.History, s Start, o flink.Order) (Basis, string) {
+	head, open := h.Head, s.Open
+	stateless, isNewGeneration := !o.Spec.Stateful(), s.Ran != 0 && s.Ran != o.Generation
 	switch {
 	case open.Naming().IsOpen():
 		return ByIntent, open.NamedPath()

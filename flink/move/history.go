@@ -28,7 +28,7 @@ func (j Job) WithHistory(r Report) flink.Job {
 		j.History = history.Close(j.History, choice, flink.IntentOvertaken, time.Time{})
 	}
 	if lostItsRecord(said) {
-		j.History.Head.Kind = flink.HeadMayBeOlder
+		j.History = history.Record(history.Local{History: j.History}, history.Lost{}).History
 	}
 	return history.Released(j.Job, said)
 }

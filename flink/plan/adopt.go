@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // adopted is the start reason of a run that was found without a record.
@@ -44,7 +45,9 @@ func (p *ledger) adopt() (waits []string) {
 // state. It is started by a person's word alone, with a run number that none had before.
 func (p *ledger) recordLost() {
 	p.m.Term, p.m.LastRun, p.m.Lost = p.order.Term, int32(p.now.Unix()/60), false
-	p.m.HadSnapshot = p.order.Spec.Stateful()
+	if p.order.Spec.Stateful() {
+		p.record(history.Lost{})
+	}
 	p.refuse(nil, flink.ReasonRecordLost, advisingAnySnapshot(ownWords(recordLost)))
 }
 
@@ -115,11 +118,13 @@ func (p *ledger) recordOf(s flink.RunObserved) *RunRecord {
 	}
 	p.m.StartedFrom = rec.Restart // it has carried out what was asked until then
 	// Whether a snapshot was taken cannot be known, unless this was the first run ever and its directory tells.
-	p.m.HadSnapshot = s.Run.Run > 1
+	if s.Run.Run > 1 {
+		p.record(history.Lost{})
+	}
 	if j != nil && j.Restored != nil {
 		rec.Restored = flink.NormalizePath(j.Restored.Path)
 		rec.Intended, rec.RestoredID = rec.Restored, j.Restored.ID
-		p.startedFrom(rec.Restored)
+		p.record(history.Restored{From: rec.Restored})
 	}
 	return rec
 }

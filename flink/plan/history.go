@@ -31,52 +31,16 @@ func (p *facts) consenting(spec flink.Spec) flink.Spec {
 	return spec
 }
 
-// head is the job's own state. The memory has its snapshot in the fields of earlier releases.
-func (p *facts) head() flink.Head {
-	m, c, h := &p.m, p.m.Current, p.m.History.Head
-	switch told := p.order.History; {
-	case c == nil && m.HadSnapshot: // its record is lost
-		return flink.Head{Kind: flink.HeadMayBeOlder}
-	case c == nil && told != nil:
-		return history.Unconfirmed(told.Head)
-	case c == nil:
-		return h
-	case c.End != nil && !c.End.Listed:
-		h.Kind, h.Snapshot = flink.HeadMayBeOlder, or(m.Snapshot.Path, or(c.Forgoes.Path, h.Snapshot))
-	case !m.Snapshot.IsZero():
-		h.Kind, h.Snapshot = flink.HeadKnown, m.Snapshot.Path
-	case h.Kind == flink.HeadMayBeOlder:
-	case !c.Forgoes.IsZero() && (live(c) || c.End.Kind != EndFinished):
-		h.Kind, h.Snapshot, h.Forgone = flink.HeadKnown, c.Forgoes.Path, true
-	case m.HadSnapshot:
-		h.Kind = flink.HeadFinished
-	case c.Emptied:
-		h.Kind = flink.HeadEmptied
-	}
-	if h.Term, h.Run, h.Number = c.Run.Term, c.Run.Run, c.Checkpoint.ID; c.End != nil && c.End.Listed {
-		h.Number = history.AtItsEnd
-	}
-	if c.Phase == PhaseProven || m.Snapshot.Run == c.Run {
-		h.Generation = c.Generation
-	}
-	return h
-}
-
-func (p *facts) history() flink.History {
-	h := p.m.History
-	h.Head = p.head()
-	return h
-}
-
 // nextStart says how the next run starts.
 func (p *facts) nextStart() history.Start {
 	h, v := p.history(), p.wanted()
+	ran := h.Head.Generation
 	if p.goesOn() {
-		h.Head.Generation = v.Generation // a return is no edit, so a stateless job keeps what it has
-	} else if c := p.m.Current; c != nil && h.Head.Generation == 0 {
-		h.Head.Generation = c.Generation
+		ran = v.Generation // a return is no edit, so a stateless job keeps what it has
+	} else if c := p.m.Current; c != nil && ran == 0 {
+		ran = c.Generation
 	}
-	return history.Next(h, flink.Order{Generation: v.Generation, Restart: v.Restart, Spec: v.Spec})
+	return history.NextAfter(h, ran, flink.Order{Generation: v.Generation, Restart: v.Restart, Spec: v.Spec})
 }
 
 // onlyStandsBy reports whether the job is not here yet. What comes of that is no part of its history.
@@ -141,7 +105,14 @@ func (p *facts) refusesOnlyConsent() bool {
 
 func (p *ledger) closeIntent(i flink.Intent, outcome flink.IntentOutcome) {
 	p.m.History = history.Close(p.m.History, i, outcome, p.now)
-	if !i.IsConsent() && !p.open().Naming().IsOpen() {
+	if !i.IsConsent() {
+		p.noteStartsAreOver()
+	}
+}
+
+// noteStartsAreOver keeps a released agent from carrying out the order's restart, once no intent names a start.
+func (p *ledger) noteStartsAreOver() {
+	if !p.open().Naming().IsOpen() {
 		p.m.StartedFrom = p.order.Restart
 	}
 }

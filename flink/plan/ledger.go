@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // dropNext gives the successor up. What lives of it is a leftover from now on.
@@ -67,7 +68,8 @@ func (p *ledger) endUnread(c *RunRecord, k EndKind, cause *flink.Cause) {
 func (p *ledger) endDone(c *RunRecord) {
 	p.hasSaved()
 	p.end(c, EndCanceled, nil)
-	c.End.Listed, p.m.Snapshot = true, flink.Snapshot{}
+	c.End.Listed = true
+	p.record(history.Finished{})
 }
 
 // stopAsked records a stop with a savepoint, before that is asked.
@@ -148,6 +150,5 @@ func (p *ledger) intend(r *RunRecord, path, why string) {
 	p.noteReads(r)
 	p.noteWrittenBy(r)
 	p.keepPredecessor(r)
-	r.Forgoes = p.forgone()
-	p.beginIntents(r)
+	p.prepare(r)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/internal/watch"
 )
 
@@ -173,7 +174,7 @@ func (p *ledger) noteDone(c *RunRecord, s flink.RunObserved) {
 	}
 	p.noteFinished(c)
 	if stoppedByAnother(c, *s.REST.Job) {
-		p.m.Snapshot = c.Checkpoint
+		p.record(history.Saved{Snapshot: c.Checkpoint.Path}, c.Checkpoint)
 	}
 }
 
@@ -301,7 +302,8 @@ func (p *ledger) saved(c *RunRecord, path string) {
 func (p *ledger) noteFinished(c *RunRecord) {
 	p.hasSaved()
 	p.end(c, EndFinished, mainFailure(c, p.look(c)))
-	p.m.Snapshot, p.m.Earlier = flink.Snapshot{}, flink.Snapshot{}
+	p.record(history.Finished{})
+	p.m.Earlier = flink.Snapshot{}
 }
 
 // noteTrigger records that a stop failed: the job runs on. So it does where a task was lost after the savepoint had been

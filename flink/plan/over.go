@@ -7,6 +7,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // tidyUp gives up what waited for the run that is over, and has nothing to do any more.
@@ -189,6 +190,7 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 	}
 	if v.Kind == failure.Permanent && !(c.Good && v.OfStorage()) {
 		p.refuse(c, "StartFailed", followedBy(ofCause(*e.Cause, failure.AtRestore, p.order.Spec), p.wayToState(c)))
+		p.m.Refused.Misfit = refusesState && !p.unsettled(c) // as after a rollback, there is no last good version to return to
 		if v.Outside() {
 			p.retryLater()
 		}
@@ -218,6 +220,11 @@ func (p *facts) wayToState(c *RunRecord) flink.Explanation {
 
 func afterStarts(failed int, last flink.Explanation) flink.Explanation {
 	return ledBy(fmt.Sprintf(startsFailed, failed), last)
+}
+
+// hasWorkedBefore reports whether a run continues a job that has had state. A stateless version begins anew where it arrives.
+func (p *facts) hasWorkedBefore(r *RunRecord) bool {
+	return p.m.HadSnapshot && (r.Spec.Stateful() || !history.HasOnlyItsArrival(p.history()))
 }
 
 func backOff(p *pass, c *RunRecord) *Plan {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // mainGoesOn reports whether the program is at work, or may be, although the run's job has finished.
@@ -77,7 +78,8 @@ func letMainGoOn(p *pass, c *RunRecord) *Plan {
 // left, and to run the program again would repeat finished work. That is for a person to decide.
 func (p *ledger) lostProgram(c *RunRecord) {
 	if e := c.End; !c.AfterJob.IsZero() && (e.Kind == EndLost || e.Kind == EndFailed) {
-		e.Kind, e.Listed, p.m.Snapshot = EndFinished, true, flink.Snapshot{}
+		e.Kind, e.Listed = EndFinished, true
+		p.record(history.Finished{})
 		e.Cause = lostAtWork(c)
 	}
 }

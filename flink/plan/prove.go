@@ -6,6 +6,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // refuseSeveralJobs stops a run whose program started more than one job. What its own job completed is kept.
@@ -199,17 +200,10 @@ func (p *ledger) proven(c *RunRecord) {
 	p.m.Previous = nil
 	p.forgetOld(c)
 	p.forgetLoss(c)
-	switch {
-	case p.m.Snapshot.Run == c.Run && !p.m.Snapshot.IsZero():
-	case c.Intended == "":
-		p.forgo(c)
-	case !flink.SamePath(p.m.Snapshot.Path, c.Intended):
-		p.startedFrom(c.Intended)
+	if hasSaved := p.m.Snapshot.Run == c.Run && !p.m.Snapshot.IsZero(); !hasSaved {
+		p.record(history.Restored{From: c.Intended})
 	}
 }
-
-// startedFrom takes the snapshot that a run came from: the newest that is known until it writes its own.
-func (p *ledger) startedFrom(path string) { p.m.Snapshot, p.m.HadSnapshot = snapshotAt(path), true }
 
 func snapshotAt(path string) flink.Snapshot {
 	kind := flink.KindSavepoint

@@ -26,9 +26,9 @@ func (p *ledger) catchUpOn(i flink.Intent) {
 		return
 	}
 	isAtItsStart := c.Restart == restart && c.InsteadKnown && !c.hasRun()
-	if isAtItsStart { // a released agent has replaced the job's state by now
-		c.Intents.Start, c.Emptied = i.ID, false
-		p.m.Snapshot, p.m.HadSnapshot = c.Instead, c.HadState || !c.Instead.IsZero()
+	if isAtItsStart {
+		c.Intents.Start = i.ID
+		p.undoReleasedStart(c)
 	}
 	isDone := p.m.StartedFrom >= restart || c.Restart >= restart && c.hasRun()
 	wasRefused := p.m.Refused != nil || history.WasRefused(p.m.Said.Transitions, c.Run.Run, time.Time{})

@@ -7,64 +7,55 @@ import (
 
 // What comes of a restart or an arrival, from the making of its run to that run's first snapshot.
 
-// beginIntents is called while the run before r is the current one. An arrival is done at once. A restart leaves the job's own state
-// as it is, until its run is known to have started.
-func (p *ledger) beginIntents(r *RunRecord) {
-	head, naming := p.head(), p.open().Naming()
-	if naming.IsRestart() && history.HasOnlyAChoice(p.history()) { // this restart has overtaken it
-		head.Kind = flink.HeadMayBeOlder
-	}
-	r.Intents, r.Emptied = p.intentsFor(r.Spec), head.Kind == flink.HeadEmptied
-	p.m.History.Head = flink.Head{Generation: head.Generation}
-	switch c := p.m.Current; {
-	case naming.IsArrival():
-		p.carriedOut(r, naming, p.namedPath())
-	case naming.IsOpen() && head.Kind == flink.HeadMayBeOlder:
-		p.m.History.Head, p.m.StartedFrom = head, p.order.Restart
-		p.m.Snapshot, p.m.HadSnapshot = flink.Snapshot{}, true
-	case naming.IsOpen():
-		r.Instead, r.InsteadKnown, r.HadState, p.m.StartedFrom = p.m.Snapshot, true, p.m.HadSnapshot, p.order.Restart
-	case c != nil && !c.Unsaved.IsZero() && c.Generation == r.Generation:
-		r.Instead, r.Unsaved = c.Instead, c.Unsaved
-	}
-}
-
-// hasStarted records that the current run has carried out its restart, even one that was withdrawn meanwhile.
-func (p *ledger) hasStarted() {
-	if c := p.m.Current; c != nil && !c.Intents.Start.IsZero() && !p.seeks(c) {
-		p.carriedOut(c, history.Find(p.m.History, c.Intents.Start), c.Intended)
-		c.Unsaved, c.Intents.Start = c.Intents.Start, flink.IntentID{}
-	}
-}
-
-// carriedOut makes what an intent has named the job's state. An empty path is no state.
-func (p *ledger) carriedOut(r *RunRecord, i flink.Intent, path string) {
-	if p.closeIntent(i, flink.IntentDone); i.From == "" {
+// prepare is called while the run before r is the current one.
+func (p *ledger) prepare(r *RunRecord) {
+	naming := p.open().Naming()
+	r.Intents = p.intentsFor(r.Spec)
+	p.store(history.Record(p.stored(), history.Prepared{Term: r.Run.Term, Generation: r.Generation, Before: p.head(), At: p.now}), r)
+	if !naming.IsOpen() {
 		return
 	}
-	if arrival := p.open().Arrival; arrival.IsOpen() && arrival.Term <= r.Run.Term {
-		r.Instead = snapshotAt(p.open().ArrivalPath())
-		p.closeIntent(arrival, flink.IntentOvertaken)
-	}
-	p.m.History.Head, r.Emptied, r.Forgoes = flink.Head{Generation: p.m.History.Head.Generation}, path == "", flink.Snapshot{}
-	if p.m.Snapshot, p.m.HadSnapshot = (flink.Snapshot{}), false; !r.Emptied {
-		p.startedFrom(path)
+	p.m.StartedFrom = p.order.Restart
+	if naming.IsRestart() && p.m.History.Head.Kind != flink.HeadMayBeOlder {
+		p.keepForReleased(r)
 	}
 }
 
-// takeBackRestart gives a job its own state again, if the run of a restart is given up and has saved nothing.
-func takeBackRestart(p *pass, c *RunRecord) *Plan {
+// hasStarted records that the current run has carried out its restart.
+func (p *ledger) hasStarted() {
+	if c := p.m.Current; c != nil && !c.Intents.Start.IsZero() && !p.seeks(c) {
+		p.record(history.Started{By: c.Intents.Start, Term: c.Run.Term, Generation: c.Generation, At: p.now})
+		p.noteStartsAreOver()
+		c.Intents.Start = flink.IntentID{}
+	}
+}
+
+// giveUpAttempt has a job continue from its own state, if the run of a restart has failed for good and has saved nothing.
+func giveUpAttempt(p *pass, c *RunRecord) *Plan {
 	isStopped := p.isHopeless(c) && p.m.Tuning.Hopeless.RetryAt.IsZero()
-	isGivenUp := isStopped || p.refused() && p.m.Refused.Run == c.Run
-	if canGoBack := c.End.Listed && !c.Unsaved.IsZero() && !c.Instead.IsZero(); canGoBack && isGivenUp {
-		p.takenBack(c)
+	isRefused := p.refused() && p.m.Refused.Run == c.Run
+	if c.End.Listed && (isStopped || isRefused) && p.stored().CanGiveUp() {
+		p.record(history.GivenUp{At: p.now})
+		p.noteStartsAreOver()
 	}
 	return nil
 }
 
-func (p *ledger) takenBack(c *RunRecord) {
-	p.closeIntent(history.Find(p.m.History, c.Unsaved), flink.IntentTakenBack)
-	p.m.Snapshot, p.m.HadSnapshot, c.Emptied, c.Unsaved = c.Instead, true, false, flink.IntentID{}
+// returnFromStateless gives a version that keeps state what the job had before its stateless run.
+func returnFromStateless(p *pass, c *RunRecord) *Plan {
+	if c.Run.Term == p.order.Term && p.head().Forgone && p.wanted().Spec.Stateful() {
+		p.record(history.Returned{})
+	}
+	return nil
+}
+
+// forgetLeftBehind drops what a stateless job had saved before it left, if a move that was called off has brought no state back.
+// So it is with a hub or a target of release 1.0, although the job may have run there.
+func forgetLeftBehind(p *pass, c *RunRecord) *Plan {
+	if isBack := c.Run.Term < p.order.Term; isBack && !c.Spec.Stateful() && !p.open().Arrival.IsOpen() {
+		p.record(history.Finished{})
+	}
+	return nil
 }
 
 // hasSaved records that the current run has the job's state: no restart can be taken back, and what the job came with is obsolete.
@@ -74,7 +65,8 @@ func (p *ledger) hasSaved() {
 	if arrival := p.open().Arrival; arrival.Kind == flink.IntentStateNotKnown && arrival.Term <= p.m.Current.Run.Term {
 		p.closeIntent(arrival, flink.IntentOvertaken)
 	}
-	p.m.Current.Unsaved, p.m.Current.Forgoes, p.m.Predecessor = flink.IntentID{}, flink.Snapshot{}, nil
+	p.record(history.Settled{})
+	p.m.Predecessor = nil
 }
 
 // endRestart ends the open restart by a refusal, and returns its id. A snapshot stays named for a job that has no other state, which

@@ -8,6 +8,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
 
@@ -235,14 +236,13 @@ func returnAtOnce(p *pass, _ *RunRecord) *Plan {
 
 func (p *ledger) returnsToStable() {
 	p.m.Failures, p.m.RetryAt = 0, time.Time{}
-	if state := p.forgone(); !state.IsZero() {
-		p.continueFrom(state)
-	}
-	kind := p.head().Kind
-	hasNoState := p.m.Snapshot.IsZero() && kind != flink.HeadMayBeOlder && kind != flink.HeadEmptied
-	if s := p.m.Stable; hasNoState && s != nil {
-		p.m.Snapshot = cmp.Or(s.Unused, s.Snapshot)
-		p.m.HadSnapshot = p.m.HadSnapshot || !p.m.Snapshot.IsZero()
+	head, s := p.head(), p.m.Stable
+	switch hasNoState := head.Kind == flink.HeadNone || head.Kind == flink.HeadFinished; {
+	case head.Forgone && head.Term == p.order.Term:
+		p.record(history.Returned{})
+	case hasNoState && s != nil && !cmp.Or(s.Unused, s.Snapshot).IsZero(): // a released agent has dropped the head for a stateless run
+		left := cmp.Or(s.Unused, s.Snapshot)
+		p.record(history.Saved{Snapshot: left.Path}, left)
 	}
 }
 

@@ -42,11 +42,12 @@ func (p *ledger) goesBack(r *RunRecord) bool {
 
 // followsBrokenRead reports whether the run before may have written rows of a first read that the start of r lacks.
 func (p *ledger) followsBrokenRead(r *RunRecord) bool {
+	isEmptied := r.Intended == "" && (p.open().Naming().IsOpen() || p.head().Kind == flink.HeadEmptied)
 	switch c := p.m.Current; {
 	case c == nil: // a move brings a savepoint, and a failover does not
 		_, isCheckpoint := flink.CheckpointID(r.Intended)
-		return r.Run.Term > 1 && !r.Emptied && (isCheckpoint || r.Intended == "")
-	case r.Emptied && r.Restart != c.Restart: // its preview has said what stays
+		return r.Run.Term > 1 && !isEmptied && (isCheckpoint || r.Intended == "")
+	case isEmptied && r.Restart != c.Restart: // its preview has said what stays
 		return false
 	case !c.Seen:
 		return c.Sources.FollowsBrokenRead

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 func TestASlotThatIsAheadIsAGapOnlyIfTheJobGoesBack(t *testing.T) {
@@ -57,7 +58,8 @@ func TestWhichRunFollowsABrokenRead(t *testing.T) {
 		"such a run after a broken read": {ended(EndAbandoned, RunSources{FollowsBrokenRead: true}), 1, 0, "", true},
 	} {
 		p, run := new(ledger), &RunRecord{Run: flink.Run{Term: c.term}, Restart: c.restart}
-		p.m.Current, run.Intended, run.Emptied = c.before, c.from, c.restart > 0
+		p.m.Current, run.Intended = c.before, c.from
+		p.m.History = history.With(p.m.History, history.NewStart(c.restart, flink.FromNothing, flink.IntentByPerson))
 		if got := p.followsBrokenRead(run); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}

@@ -83,7 +83,7 @@ var unmade = []step{
 // The run is over, and its end is on record.
 var over = []step{
 	keepStableSnapshot,
-	takeBackForgone,
+	returnFromStateless,
 	tidyUp,
 	handOverAtOnce, // its successor is warm: what is left of the old run is ended later
 	endRemains,     // nobody may write any more when its directory is read
@@ -95,7 +95,7 @@ var over = []step{
 	restSuspended,
 	countTheFailure, // it may show that the order cannot start
 	refuseFailing,
-	takeBackRestart,
+	giveUpAttempt,
 	returnAtOnce, // to the last good version
 	restHopeless,
 	tellImpossible,

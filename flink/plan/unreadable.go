@@ -22,7 +22,7 @@ func (p *ledger) takeNewest(s flink.Snapshot) {
 	case !was.IsZero():
 		p.m.Earlier = was
 	}
-	p.m.Snapshot, p.m.HadSnapshot = s, true
+	p.record(history.Saved{Snapshot: s.Path}, s)
 }
 
 // otherSnapshot says, of a run that could not read the snapshot it was to start from, how to start from another one. It

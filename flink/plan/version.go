@@ -17,7 +17,7 @@ type Versions struct {
 	Resume  Resume          `json:",omitzero"`
 	Bases   []PastBase      `json:",omitempty"` // by generation
 	Dropped []DroppedDigest `json:",omitempty"` // at most maxDropped, the newest last
-	// History has of its head only what the job's snapshot cannot say: see facts.head.
+	// History has of its head only what the job's snapshot cannot say: see head.go.
 	History flink.History `json:",omitzero"`
 	// Predecessor has the job's state, until a later version has saved; nil: that is Stable, or the current run's.
 	Predecessor *Version `json:",omitempty"`
@@ -225,7 +225,7 @@ type RefusedRecord struct {
 	Run        flink.Run `json:",omitzero"` // that showed it; zero: none did
 	RetryAt    time.Time `json:",omitzero"` // not zero: its cause can pass, see retryAt
 	Beside     bool      `json:",omitzero"` // with RetryAt: it failed beside a run that works
-	// Misfit is set if Run was in place of the order, and could not take the job's state.
+	// Misfit is set if Flink has found that Run cannot take the job's state.
 	Misfit bool `json:",omitzero"`
 	// Ended is the restart that has ended by it; zero: none has.
 	Ended flink.IntentID `json:",omitzero"`

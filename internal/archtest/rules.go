@@ -20,6 +20,7 @@ func Rules() []Rule {
 		{"circles", "precedence is the order of a list, not who calls whom", circles},
 		{"ledger", "what is remembered changes in one place", books},
 		{"moves", "one pure function decides a move, and the hub saves its answer", moves},
+		{"head", "one pure function says when a run replaces the state of a job", headWrites},
 		{"admin config", "the admin API imports what it calls; a function field hides who is called", adminFunctionFields},
 		{"sentences", "a status is data until it is shown, so its wording is free to change", sentences},
 		{"package doc", "each package says once, in doc.go, what it is for and what it promises", packageDoc},

@@ -85,6 +85,12 @@ var examples = map[string][]example{
 		{"hub/x.go", "package x\nfunc f() { j.Move.Canceled = true }", "only move.Decide changes a move"},
 		{"hub/x.go", "package x\nfunc f() { j.Move = w.Move }", ""},
 	},
+	"head": {
+		{"flink/move/x.go", "package x\nfunc f() { j.History.Head.Kind = k }", "only history.Record changes the head"},
+		{"flink/plan/x.go", "package x\nfunc f() { p.m.Snapshot = s }", "only history.Record changes the head"},
+		{"flink/plan/x.go", "package x\nfunc f() { c.End.Snapshot = p.m.Snapshot }", ""},
+		{"flink/history/x.go", "package x\nfunc f() { h.Head = head }", ""},
+	},
 	"sentences": {
 		{"flink/move/x.go", "package x\nvar x = strings.Contains(st.Message, \"lost\")", "only flink/released.go reads a sentence"},
 		{"internal/cli/x.go", "package x\nfunc f() { why := s.GetMessage(); command.FindAllString(why, 1) }", "only flink/released.go reads a sentence"},
