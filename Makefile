@@ -241,6 +241,7 @@ long-java:
 # The race detector would make its simulated hours take too long.
 long-simulation:
 	@$(GOTEST) ./e2e/sim
+	go test -count=1 -v ./hub/internal/statemodel -run '^TestNoSequence' -length 6
 long-console: test-console
 long-keycloak:
 	@go test -count=1 -tags keycloak -run Keycloak ./e2e/access
