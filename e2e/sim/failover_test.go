@@ -272,6 +272,24 @@ func TestACanceledFailoverResumesInANewTerm(t *testing.T) {
 	}
 }
 
+func TestACanceledFailoverResumesAlsoAfterACanceledMove(t *testing.T) {
+	withFences(t, func(f *fences) {
+		uid := f.start("j", "north", manual)
+		f.link("north").Cut()
+		sleep(time.Minute)
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
+		f.cancelBehindMarker(uid)
+		f.rest()
+		f.run("move j --to south --wait=false")
+		f.run("move j --cancel --wait=false")
+		f.rest()
+		f.link("north").Heal()
+		f.rest()
+		f.runsIn("j", "north")
+		f.shows("audit j", "in a new term, since its failover was canceled")
+	})
+}
+
 // cancelBehindMarker cancels a failover whose target has written the marker, and has not told the hub.
 func (f *fences) cancelBehindMarker(uid string) {
 	sleep(500 * time.Millisecond)

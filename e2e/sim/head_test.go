@@ -137,3 +137,27 @@ func TestASnapshotThatIsNamedAroundAFailoverEndsAnOpenConsent(t *testing.T) {
 		})
 	}
 }
+
+// The hub has ordered the stateless version, so a start without state is no riddle to the failover.
+func TestAFailoverKeepsTheStateBesideAStatelessRunThatWasNeverReported(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, func(s *scenario) {
+		s.succeeds("suspend clicks --wait")
+		saved := s.job.GetStatus().GetSnapshot().GetPath()
+		s.edit(func(spec *flink.Spec) {
+			spec.UpgradeMode, spec.Checkpointing.Interval, spec.State = flink.UpgradeStateless, "10m", flink.StateRunning
+		})
+		s.wait(100 * time.Millisecond)
+		s.cutOff("north")
+		s.wait(5 * time.Second)
+		s.succeeds("suspend clicks")
+		s.wait(time.Minute)
+		s.failOver("south")
+		s.wait(2 * settle)
+		s.edit(func(spec *flink.Spec) { spec.UpgradeMode, spec.Checkpointing.Interval = flink.UpgradeSavepoint, "10s" })
+		s.succeeds("resume clicks --wait")
+		if from := s.startedFrom(); from.Path != saved {
+			s.breaks(newestState, "the job has started from %q, want %s", from.Path, saved)
+		}
+	}).check(t)
+}

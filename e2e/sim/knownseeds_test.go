@@ -158,6 +158,16 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(4042735126),
 		// A cluster is removed after the backup.
 		frozenMix(91020).withRestore(), frozenMix(91026).withRestore(),
+		// A stateless job fails over in a replaced cluster before it has saved, and its next edit crashes.
+		seekMix(3435080052),
+		// The target of a suspended job's failover is away for long, and the restart that waits there is refused.
+		seekMix(3435080100).withRestore(),
+		// An undeleted job is failing over when the hub gets the backup with its predecessor, whose cluster was removed.
+		seekMix(7700018).withRestore(),
+		// A rollback cannot take the state of the version before it, which has not settled.
+		seekMix(7700186).withRestore(),
+		// A restart from a path without a snapshot is refused after a failover without a fence.
+		seekMix(7700340).withRestore(),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -49,7 +49,7 @@ func (d *draft) beginJourney(to, by string, term int32) journey {
 	}
 	if from := d.unusedArrival(); from != "" {
 		j.Snapshot = from
-	} else if head := d.job.History.Head; j.Snapshot == "" && head.Kind == flink.HeadKnown && (source.Report.Status.Run == 0 || head.Forgone) {
+	} else if head := d.job.History.Head; j.Snapshot == "" && (head.Forgone || head.Kind == flink.HeadKnown && source.Report.Status.Run == 0) {
 		j.Snapshot = head.Snapshot
 	}
 	j.enter(Preparing, d.now, "")

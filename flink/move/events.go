@@ -88,10 +88,23 @@ func (d *draft) facts(m Move) Facts {
 		RestartCanWait:      cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended && d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
 		KeepsHead:           d.keepsHeads(m.To),
 		Head:                j.History.Head,
+		OrderedStateless:    flink.IsNothing(target.Status.Inventory.Sign.Origin) && d.hasOrderedStatelessSince(source.Status.ObservedGeneration),
 		CalledOff:           calledOff(j.History),
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),
 	}
+}
+
+// hasOrderedStatelessSince reports whether a generation or a later one is stateless.
+func (d *draft) hasOrderedStatelessSince(generation int32) bool {
+	specOf := d.history(d.job.Job)
+	for g := d.job.Generation; g >= generation; g-- {
+		spec, isKnown := specOf(g)
+		if !isKnown || !spec.Stateful() {
+			return isKnown
+		}
+	}
+	return false
 }
 
 // Cancel has a job that is moving stay where it was, or go back.

@@ -134,7 +134,8 @@ func (f *failover) awaitState(facts Facts) {
 	choiceMayBeUsed := f.ChoiceGivenIn > 0 && f.Below != ""
 	needsList := (f.Chosen == "" || choiceMayBeUsed) && facts.Stateful
 	triedFence := f.sign(facts.Target).Request != ""
-	listMayCome := f.Below != "" && have.Trouble == "" && !f.late(facts.Now, AskAgainAfter)
+	hasJustPassed := f.PassedAt.Before(f.Since)
+	listMayCome := f.Below != "" && have.Trouble == "" && (hasJustPassed || facts.Now.Sub(f.PassedAt) <= AskAgainAfter)
 	fenceIsOpen := f.Fences && !listed && (needsList || !triedFence)
 	switch {
 	case f.Canceled:
@@ -144,6 +145,9 @@ func (f *failover) awaitState(facts Facts) {
 	case passed && fenceIsOpen:
 		f.awaitFence(facts)
 	case passed && !listed && listMayCome && (f.leavesChoiceOpen(facts) || !facts.Stateful && facts.KeepsHead):
+		if hasJustPassed {
+			f.PassedAt = facts.Now
+		}
 	case passed && (listed || !needsList):
 		f.chooseState(facts)
 	case passed && f.Below == "":

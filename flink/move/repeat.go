@@ -89,11 +89,18 @@ func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
 	named := history.LastNamed(j)
 	m, replaceable := foundBy(earlier, cmp.Or(st.Snapshot.Path, named))
 	namedOther := named != "" && !sameSnapshot(named, m.Snapshot)
-	untried := !namedOther && m.Unusable != m.Snapshot
+	untried := !namedOther && m.Unusable != m.Snapshot && !refusesRestart(j.History, st)
 	return Move{
 		Kind: Rescue, From: m.From, Term: m.Term, EarlierTerm: m.EarlierTerm, By: m.By, Below: m.Below, StopsAt: st.AsOf,
 		Snapshot: m.Snapshot, SnapshotAt: m.SnapshotAt, Unusable: m.Snapshot, UnusableWhy: st.Explained().Detail, Missing: true,
 	}, replaceable && untried && snapshotMissing(st)
+}
+
+// refusesRestart reports whether a job stands still by the refusal that has ended its last restart. That says nothing of its own state.
+func refusesRestart(h flink.History, st flink.Status) bool {
+	last := history.Last(h, flink.Intent.IsRestart)
+	hasEndedWithIt := !last.ClosedAt.Before(st.Condition(flink.ConditionStalled).LastTransitionTime)
+	return last.Outcome == flink.IntentRefused && last.From != "" && (hasEndedWithIt || sameSnapshot(st.Restored.Intended, last.From))
 }
 
 const reasonSnapshotMissing = "SnapshotMissing"

@@ -1,6 +1,8 @@
 package move
 
 import (
+	"slices"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
@@ -23,11 +25,12 @@ func (d *draft) wasTakenOver() bool {
 
 // failoverWasCanceled reports whether the job is still in the term that a canceled failover may have fenced, and ran nowhere else.
 func (j Job) failoverWasCanceled() bool {
-	m := j.Move
-	if m == nil || !m.IsFailover() || m.LostTerms {
-		return false
+	for _, m := range slices.Backward(j.AllMoves()) {
+		if m.IsFailover() {
+			return m.Canceled && m.Settled() && !m.LostTerms && m.Term == j.Holder.Term
+		}
 	}
-	return m.Canceled && m.Settled() && m.Term == j.Holder.Term
+	return false
 }
 
 // Restarted orders the job at its holder, after the hub has counted a restart.
@@ -58,7 +61,8 @@ type ResumeFenced struct{}
 
 func (ResumeFenced) decide(d *draft) {
 	j := &d.job
-	if j.Deleting || !j.failoverWasCanceled() || !IsFenced(d.holderSaid().Status) {
+	isMoving := j.Move != nil && !j.Move.Settled()
+	if j.Deleting || isMoving || !j.failoverWasCanceled() || !IsFenced(d.holderSaid().Status) {
 		return
 	}
 	j.Job = d.reported()

@@ -19,6 +19,7 @@ type search struct {
 	LostTerms   bool      // the job may have had terms that the hub does not know
 	Watched     int32     // such a term, whose traces the target reads; 0: that of the source
 	SnapshotAt  time.Time // what the job did since is done again
+	PassedAt    time.Time // since when the target can list, if the job does not need that list to start
 	Final       bool      // the snapshot was chosen behind the fence, and no other one of the source may replace it
 	Doubted     string    // the job came with this snapshot, and only a person may choose it
 	StartsEmpty bool      // the job's version is stateless, so it only keeps the snapshot, and waits for no certainty
@@ -164,6 +165,7 @@ func (f *failover) newestState(facts Facts) found {
 		return found{path: f.Snapshot, at: f.SnapshotAt} // the first try has aborted the transactions of any later one
 	}
 	state := onlyOne(byTerm[watched])
+	kept, isKept := f.keptBesideStatelessRun(facts, state)
 	switch savedNothing := state.place.run < sign.Run; {
 	case facts.ChangesStorage:
 		state.doubt = "a change of spec.stateStorage was under way, so the new storage may have a newer one"
@@ -176,8 +178,8 @@ func (f *failover) newestState(facts Facts) found {
 	case savedNothing && f.startedInVain(sign, facts.CalledOff):
 		state.doubt = "its last run tried the restart " + fromWords(sign.Origin) + ", which has ended since"
 		return state
-	case savedNothing && isForgoneBy(facts.Head, watched, sign.Run):
-		return found{path: facts.Head.Snapshot}
+	case savedNothing && isKept:
+		return kept
 	case savedNothing && sign.Origin != "": // it has given up what the run before it saved later
 		state = f.originOf(sign, facts.Named, state.path == "")
 		state.place = place{term: watched, run: sign.Run}
@@ -194,9 +196,20 @@ func (f *failover) newestState(facts Facts) found {
 	return state
 }
 
-// isForgoneBy reports whether a run has only tried a stateless version. If it has saved nothing, the head is still the job's state.
-func isForgoneBy(head flink.Head, term, run int32) bool {
-	return head.Forgone && head.Term == term && head.Run == run
+// keptBesideStatelessRun is the state that the job had before its last run, if that is of a stateless version. It returns false if
+// it is not, or if the hub knows too little of the run before.
+func (f *failover) keptBesideStatelessRun(facts Facts, newest found) (found, bool) {
+	head, sign := facts.Head, f.sign(facts.Target)
+	isHeadOfTerm := head.Kind == flink.HeadKnown && head.Term == cmp.Or(f.Watched, f.Term)
+	isStateless := facts.OrderedStateless && flink.IsNothing(sign.Origin) && f.Wish.From == ""
+	before := sign.Run - 1
+	switch {
+	case isHeadOfTerm && head.Forgone && head.Run == sign.Run:
+		return found{path: head.Snapshot}, true
+	case isStateless && newest.path != "" && newest.place.run == before:
+		return newest, true
+	}
+	return found{path: head.Snapshot}, isStateless && isHeadOfTerm && head.Run >= before
 }
 
 // startedInVain reports whether the last run started from what no open intent names, and is not the job's state.

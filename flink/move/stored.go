@@ -65,6 +65,7 @@ type Move struct {
 	Final                        bool        `json:",omitzero"`  // of a Rescue: Snapshot was chosen behind the fence, and no later one may replace it
 	Doubted                      string      `json:",omitzero"`  // of a Rescue: the job came with this snapshot, and only a person may choose it
 	StartsEmpty                  bool        `json:",omitzero"`  // of a Rescue: its version is stateless, so the job only keeps Snapshot
+	PassedAt                     time.Time   `json:",omitzero"`  // of a Rescue: since when it waits for a list that it can do without
 	ChoiceGivenIn                int32       `json:",omitzero"`  // of a Rescue: the first term that was told to start from Chosen
 	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read
 	LostTerms                    bool        `json:",omitzero"`  // of a Rescue: the job may have had terms that the hub does not know
@@ -139,7 +140,7 @@ func (m Move) asFailover() *failover {
 	return &failover{handover: m.handover(), Fences: m.Fences, Storage: m.Storage, search: search{
 		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
 		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing, Doubted: m.Doubted,
-		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn, StartsEmpty: m.StartsEmpty,
+		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn, StartsEmpty: m.StartsEmpty, PassedAt: m.PassedAt,
 	}}
 }
 
@@ -151,6 +152,7 @@ func (f *failover) stored() Move {
 	m.Doubted, m.ChoiceGivenIn = f.Doubted, f.ChoiceGivenIn
 	m.Refused = f.Refused
 	m.StartsEmpty = f.StartsEmpty
+	m.PassedAt = f.PassedAt
 	return m
 }
 
@@ -274,6 +276,8 @@ type Facts struct {
 	KeepsHead bool
 	// Head is the job's state as its cluster has last reported it.
 	Head flink.Head
+	// OrderedStateless says that the lost cluster can have started a stateless version.
+	OrderedStateless bool
 }
 
 // Next is the move after what is known now. changed: there is something to record and to tell.
@@ -281,5 +285,6 @@ func Next(m Move, f Facts) (next Move, changed bool) {
 	k := m.read()
 	k.advance(f)
 	next = k.stored()
-	return next, next.Phase != m.Phase || next.Asked != m.Asked || next.Why != m.Why || next.Ready != m.Ready || next.Storage != m.Storage
+	knowsMore := next.Ready != m.Ready || next.Storage != m.Storage || !next.PassedAt.Equal(m.PassedAt)
+	return next, next.Phase != m.Phase || next.Asked != m.Asked || next.Why != m.Why || knowsMore
 }

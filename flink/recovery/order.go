@@ -23,6 +23,11 @@ func StandsBy(o flink.Order) bool {
 	return slices.ContainsFunc(o.Requests, func(r flink.Request) bool { return r.Verb == flink.StandBy })
 }
 
+// Searches reports whether an order prepares a failover to its cluster.
+func Searches(o flink.Order) bool {
+	return slices.ContainsFunc(o.Requests, func(r flink.Request) bool { return r.Verb == flink.StandBy && r.Below != "" })
+}
+
 // Rebuild is the job that an order was written for. have is the job as the backup has it; zero: it is newer than the backup.
 // stopped: the job is to run, and the order suspends it for a move.
 func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {

@@ -99,9 +99,21 @@ func (s *Service) takeOffer(t *store.Txn, row store.FeedRow, order flink.Order, 
 		flagUnverified(t, row)
 	case recovery.Stop:
 		stopCopy(t, row, flink.DeleteCancel)
+		if hasPassedName := facts.Job == nil && taken && recovery.Searches(order); hasPassedName {
+			doubtPredecessor(t, named)
+		}
 	default:
 	}
 	return step
+}
+
+// doubtPredecessor makes a job unclear whose name a later job has had, unless its own cluster has confirmed it. That cluster may never
+// answer, and a failover would continue from the state that the job had at its deletion.
+func doubtPredecessor(t *store.Txn, j store.Job) {
+	if holder := holderOf(t, j); holder.Recovery.Unconfirmed {
+		a, _ := t.Assignment(j.UID)
+		withoutCluster(t, j, a, holder.UID)
+	}
 }
 
 // knownJob is what the hub has of the job of a row; nil: nothing.

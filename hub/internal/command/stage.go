@@ -56,7 +56,8 @@ func StageOf(r Clusters, j store.Job, report store.StatusRow) Stage {
 
 func wasTakenOver(j store.Job, holder flink.Assignment, report store.StatusRow) bool {
 	said := move.Cluster{Report: move.Report{Term: report.Term, Status: report.Status}}
-	return move.World{Job: move.Job{Job: j.Job, Holder: holder, Move: j.Move}, Clusters: map[string]move.Cluster{holder.ClusterUID: said}}.WasTakenOver()
+	job := move.Job{Job: j.Job, Holder: holder, Move: j.Move, Earlier: j.Moves}
+	return move.World{Job: job, Clusters: map[string]move.Cluster{holder.ClusterUID: said}}.WasTakenOver()
 }
 
 // MovesTo reports whether a cluster is the target of a job's move or failover that is under way.
