@@ -145,6 +145,31 @@ func TestAChoiceIsRepeatedOnlyIfTheReplacedTargetSavedNothing(t *testing.T) {
 	}
 }
 
+// The target has saved, but in a run from before the second choice.
+func TestASecondChoiceOutlastsALostTarget(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.mayRunTwice()
+		uid := f.start("j", "north", manual)
+		f.join("west")
+		first, second := f.savepoint("j", uid), f.savepoint("j", uid)
+		f.powerOff("north")
+		sleep(time.Minute)
+		f.run("restart j --from " + first)
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
+		f.until("the start in south", func() bool { return len(f.starts("j")) > 1 })
+		f.link("south").Cut()
+		sleep(3 * time.Minute)
+		f.run("restart j --from " + second)
+		f.powerOff("south")
+		f.run("failover south --to west --confirm-it-is-down --wait=false")
+		f.rest()
+		f.runsIn("j", "west")
+		if from := f.lastStart("j").File.Path; from != second {
+			f.t.Errorf("it starts from %q, want %q", from, second)
+		}
+	})
+}
+
 func TestAFailoverAsksWhetherAChoiceStillStands(t *testing.T) {
 	withFences(t, func(f *fences) {
 		uid := f.start("j", "north")

@@ -32,6 +32,12 @@ func OfOrder(h flink.History, o flink.Order, hasState bool, now time.Time) flink
 	return With(h, i)
 }
 
+// ArrivesWithoutHead reports whether an order gives a job to a cluster and brings no state. Release 1.0 does so with a stateless job.
+func ArrivesWithoutHead(o flink.Order) bool {
+	standsBy := slices.ContainsFunc(o.Requests, func(r flink.Request) bool { return r.Verb == flink.StandBy })
+	return !standsBy && (o.History == nil || Last(*o.History, flink.Intent.IsArrival).Term != o.Term)
+}
+
 // NamedBy is Named for an order of any release.
 func NamedBy(o flink.Order) []string {
 	return NamedByJob(flink.Job{Restart: o.Restart, RestartFrom: o.RestartFrom, History: *cmp.Or(o.History, &flink.History{})})

@@ -89,3 +89,28 @@ func TestDecideChangesNoArgument(t *testing.T) {
 		}
 	}
 }
+
+func TestAChoiceIsRepeatedOnlyIfTheTargetCannotHaveSavedUnseen(t *testing.T) {
+	const chosen = "s3://b/sp"
+	for name, c := range map[string]struct {
+		below        string
+		reportedTerm int32
+		want         string
+	}{
+		"the target has not confirmed the order after its failed start": {reportedTerm: 2},
+		"it has confirmed that":                   {reportedTerm: 3, want: chosen},
+		"a list of the job's directory will tell": {below: below, reportedTerm: 2, want: chosen},
+	} {
+		w := starting("", flink.Status{})
+		w.Job.Move = &move.Move{
+			ID: "1", Kind: move.Rescue, From: "a", To: "b", Term: 1, Arrival: 3, Phase: move.Preparing, Since: now,
+			Below: c.below, Chosen: chosen, ChoiceGivenIn: 2, TargetRestart: 2,
+		}
+		w.Job.History = history.With(flink.History{}, history.NewStart(2, chosen, flink.IntentByPerson))
+		w.Clusters["b"] = move.Cluster{HasOrder: true, Report: move.Report{Term: c.reportedTerm}}
+		writes, _ := move.Decide(w, move.Correct{To: "c"})
+		if got := writes.Job.Move.Chosen; got != c.want {
+			t.Errorf("%s: the next target starts from %q, want %q", name, got, c.want)
+		}
+	}
+}

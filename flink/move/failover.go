@@ -71,9 +71,16 @@ type Correct struct {
 func (e Correct) decide(d *draft) {
 	j, f := &d.job, d.job.Move.asFailover()
 	f.By, f.Spec = cmp.Or(e.By, f.By), cmp.Or(e.Spec, f.Spec)
-	if f.retry(d.now); e.From != nil {
+	// Without the job's directory, no list shows whether a target that is lost has saved since it got a person's choice.
+	hasConfirmedItsEnd := d.said(f.To, f.Arrival).Term != 0 && !d.clusters[f.To].Replaced
+	mayHaveSavedUnseen := f.ChoiceGivenIn > 0 && f.Below == "" && !hasConfirmedItsEnd
+	f.retry(d.now)
+	if e.From != nil {
 		f.ChoiceGivenIn = 0
 		f.choose(d, *e.From, e.Who)
+	} else if mayHaveSavedUnseen {
+		d.close(d.open().Restart, flink.IntentNotKnown)
+		f.Chosen = ""
 	}
 	if e.To != "" && e.To != f.To {
 		d.dismiss(tombstone(j.Job), f.To, f.Arrival)

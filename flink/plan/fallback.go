@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // Resume is how far a job has come with the versions in the fallback of one order. Until one of them runs, the planner sees that
@@ -42,8 +43,8 @@ func (r Resume) candidates(o flink.Order) []flink.Version {
 	if f.Running == nil || !f.IsRefused() && (r.Failover || r.Request == "") {
 		all = append(all, flink.Version{Generation: o.Generation, Spec: o.Spec})
 	}
-	lacksItsState := f.Good != nil && f.Good.Spec.Stateful() && !all[0].Spec.Stateful() // a stateless job arrives without one
-	if r.Failover && f.Good != nil && f.Good.Generation != all[0].Generation && o.Spec.ReturnsWhenFailing() && !lacksItsState {
+	mayReturn := r.Failover && f.Good != nil && f.Good.Generation != all[0].Generation && o.Spec.ReturnsWhenFailing()
+	if mayReturn && (all[0].Spec.Stateful() || !f.Good.Spec.Stateful() || !history.ArrivesWithoutHead(o)) {
 		all = append(all, *f.Good, all[0]) // only the first may be able to read its state, and what kept it from starting may pass
 	}
 	return all[min(max(r.Failed, 0), len(all)-1):]

@@ -95,18 +95,25 @@ func TestWhatFollowsFromTheFacts(t *testing.T) {
 		changes        []change
 		want, headline string
 	}{
-		"running":                {nil, "ready done", "Running since 2026-01-02 12:00:00Z"},
-		"just edited":            {[]change{edited}, "", "The agent has not confirmed the last change yet"},
-		"reconnecting":           {[]change{reconnects}, "", "Cluster east is not connected, so whether the job runs is not known"},
-		"lost":                   {[]change{lost}, "warning:ClusterLost plan-failover", "Cluster east is lost since 2026-01-02 12:00:00Z, so whether"},
-		"lost, for its owner":    {[]change{lost, byOperator}, "warning:ClusterLost", "Last report: Running"},
-		"edited while lost":      {[]change{lost, edited}, "warning:Disconnected plan-failover", ""},
-		"suspended while lost":   {[]change{lost, suspended, reported(flink.Suspended, "Suspended", "", flink.Explanation{})}, "resume", "Cluster east is lost"},
-		"one failure":            {[]change{failsOnce}, "", "Failing since 2026-01-02 12:00:00Z, once"},
-		"failing after an edit":  {[]change{failsAfterEdit, firstSettled}, "warning:Failing rollback edit", "Failing since the last edit, 3 times"},
-		"a crash loop":           {[]change{crashLoop}, "critical:Failing edit", ""},
-		"a crash loop, viewed":   {[]change{crashLoop, byViewer}, "critical:Failing", ""},
-		"a refused edit":         {[]change{refusedEdit, firstRuns}, "stuck warning:NotApplied rollback edit", "Generation 2 was refused: the jar lacks the class"},
+		"running":               {nil, "ready done", "Running since 2026-01-02 12:00:00Z"},
+		"just edited":           {[]change{edited}, "", "The agent has not confirmed the last change yet"},
+		"reconnecting":          {[]change{reconnects}, "", "Cluster east is not connected, so whether the job runs is not known"},
+		"lost":                  {[]change{lost}, "warning:ClusterLost plan-failover", "Cluster east is lost since 2026-01-02 12:00:00Z, so whether"},
+		"lost, for its owner":   {[]change{lost, byOperator}, "warning:ClusterLost", "Last report: Running"},
+		"edited while lost":     {[]change{lost, edited}, "warning:Disconnected plan-failover", ""},
+		"suspended while lost":  {[]change{lost, suspended, reported(flink.Suspended, "Suspended", "", flink.Explanation{})}, "resume", "Cluster east is lost"},
+		"one failure":           {[]change{failsOnce}, "", "Failing since 2026-01-02 12:00:00Z, once"},
+		"failing after an edit": {[]change{failsAfterEdit, firstSettled}, "warning:Failing rollback edit", "Failing since the last edit, 3 times"},
+		"a crash loop":          {[]change{crashLoop}, "critical:Failing edit", ""},
+		"a crash loop, viewed":  {[]change{crashLoop, byViewer}, "critical:Failing", ""},
+		"a refused edit":        {[]change{refusedEdit, firstRuns}, "stuck warning:NotApplied rollback edit", "Generation 2 was refused: the jar lacks the class"},
+		"a refused restart": {
+			[]change{refusedEdit, firstRuns, func(f *report.Facts) {
+				f.Job.RunsEqualSpec = true
+				f.Status.RefusedChange = flink.RefusedChange{ID: "a1", Generation: 2}
+			}},
+			"stuck warning:NotApplied edit", "",
+		},
 		"state missing":          {[]change{stateMissing}, "stuck critical:Failed restart-from-path restart-empty edit", "Stopped. Its newest snapshot is missing"},
 		"state missing, deleted": {[]change{stateMissing, deleted}, "warning:Stalled", "Waiting for cluster east to delete the job"},
 		"removed":                {[]change{stateMissing, removed}, "critical:ClusterRemoved move", "Nothing manages the job"},

@@ -121,7 +121,7 @@ func waysOfChange(f *Facts) (ways []flink.Remedy) {
 	}
 	canUndo := f.Job.HasOtherVersion
 	if f.Status.Situation == preflightRefused {
-		canUndo = f.Status.ObservedGeneration < f.Job.Generation
+		canUndo = f.Status.ObservedGeneration < f.Job.Generation && !f.Job.RunsEqualSpec
 	}
 	if canUndo && refused.Generation == f.Job.Generation && !hasGivenUpEarlierVersions(f) {
 		ways = flink.Remedies(flink.RemedyRollBack)
