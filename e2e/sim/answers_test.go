@@ -192,8 +192,10 @@ func (s *scenario) readStatus() {
 	s.oracle.with(func() {
 		for _, r := range s.oracle.requests {
 			r.metFailover = r.metFailover || r.isRestart() && s.isLost()
+			r.wasOpenAtLoss = r.wasOpenAtLoss || r.isRestart() && !r.isUsed && s.isLost() && !s.wasLost
 		}
 	})
+	s.wasLost = s.isLost()
 	if s.hasOpen(isPending) && !failoverStarts {
 		s.noteChoiceOfFailover()
 		why, _ := s.world.Command(s.t.Context(), "", "why", jobName)

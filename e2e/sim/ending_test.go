@@ -125,8 +125,7 @@ func (s *scenario) needsPerson() bool {
 		return true
 	}
 	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0]) ||
-		!s.takesState(s.settledLast()) || s.failedOverWithoutState() || s.wasNeverReported() ||
-		s.emptyStartIsInDoubt()
+		!s.takesState(s.settledLast()) || s.wasNeverReported() || s.emptyStartIsInDoubt()
 }
 
 // emptyStartIsInDoubt reports whether a failover finds only the state that a restart has given up. That restart has ended, and the
@@ -135,23 +134,12 @@ func (s *scenario) emptyStartIsInDoubt() bool {
 	emptied := s.requests(func(r *request) bool {
 		return r.isRestart() && r.allows == emptyStart && r.hasActed() && !r.isUsed && r.end != nil
 	})
-	return s.isLost() && len(emptied) > 0 && strings.Contains(s.job.GetStatus().GetMessage(), "earlier terms have saved some")
+	return s.isLost() && len(emptied) > 0
 }
 
 // wasNeverReported reports whether a failover waits because the lost cluster went silent before its first word about the job.
 func (s *scenario) wasNeverReported() bool {
-	st := s.job.GetStatus()
-	return s.isLost() && st.GetRecordedGeneration() == 0 && strings.Contains(st.GetMessage(), "never reported where it keeps")
-}
-
-// failedOverWithoutState reports whether a stateless edit came with the job's failover, which therefore has looked for no state.
-// The version before it needs one, and nothing has saved since.
-func (s *scenario) failedOverWithoutState() bool {
-	var state sim.File
-	term := s.shownRun().Term
-	s.oracle.with(func() { state = s.oracle.newest(term) })
-	wasLeftBehind := state.Path != "" && (state.Run.Term < term || s.isLost())
-	return s.job.GetStatus().GetMove().GetFailover() && !s.spec().Stateful() && s.good[0].Stateful() && wasLeftBehind
+	return s.isLost() && s.job.GetStatus().GetRecordedGeneration() == 0
 }
 
 // settledLast is the last good version as its agent knows it. The user may not have looked at the job while it ran.
@@ -192,13 +180,15 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 // choiceIsOpen reports whether the user has named a snapshot that was deleted before a run took it, or in a cluster that went silent
 // before it could report the start. So it is if the choice has ended for a job whose own state is in doubt.
 func (s *scenario) choiceIsOpen() bool {
-	st := s.job.GetStatus()
-	failoverHasDoubted := st.GetMove().GetFailover() && strings.Contains(st.GetMessage(), "newest checkpoint is not known for certain")
-	isInDoubt := failoverHasDoubted || s.doubted != "" && s.doubted == s.newestPath()
+	mayHaveActedUnseen := len(s.requests(func(r *request) bool { return r.wasOpenAtLoss && !r.isUsed })) > 0
+	if mayHaveActedUnseen && s.isLost() {
+		return true
+	}
+	isInDoubt := mayHaveActedUnseen || s.doubted != "" && s.doubted == s.newestPath()
 	for _, r := range s.requests((*request).isRestart) {
 		deleted := r.path != "" && !r.isUsed && len(s.storage.Files(r.path)) == 0
 		hasEndedUnused := r.end != nil && !r.hasActed()
-		if deleted || isInDoubt && hasEndedUnused || strings.Contains(st.GetMessage(), "whether the "+r.name()+" was carried out") {
+		if deleted || isInDoubt && hasEndedUnused {
 			return true
 		}
 	}

@@ -2,6 +2,7 @@ package sim_test
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -158,6 +159,36 @@ func TestAFailoverKeepsTheStateBesideAStatelessRunThatWasNeverReported(t *testin
 		s.succeeds("resume clicks --wait")
 		if from := s.startedFrom(); from.Path != saved {
 			s.breaks(newestState, "the job has started from %q, want %s", from.Path, saved)
+		}
+	}).check(t)
+}
+
+func TestTheOracleForbidsAdviceOfAnOlderSnapshot(t *testing.T) {
+	t.Parallel()
+	for _, isOlder := range []bool{true, false} {
+		r := play(t, func(*flink.Spec) {}, func(s *scenario) {
+			advised := s.oldSavepoint()
+			if !isOlder {
+				advised = s.newestPath()
+			}
+			s.remedies("Candidates, the likeliest first: " + advised)
+		})
+		if slices.Contains(r.broken, newestState) != isOlder {
+			t.Errorf("the advice is an older snapshot: %t, and the oracle finds %q", isOlder, r.broken)
+		}
+	}
+}
+
+func TestAnEditStartsNoJobInTheTermOfAReplacedCluster(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, func(s *scenario) {
+		lost := s.shownRun().Term
+		s.replaceUntilReported("north")
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.Works); spec.UpgradeMode = flink.UpgradeStateless })
+		s.wait(2 * settle)
+		s.runsClass(sim.Works)
+		if term := s.shownRun().Term; term <= lost {
+			s.t.Errorf("the job runs in term %d, which the lost cluster had:\n%s", term, s.story())
 		}
 	}).check(t)
 }

@@ -34,6 +34,7 @@ func (s *scenario) remedies(text string) (lines []string) {
 	}
 	if named := likeliest.FindStringSubmatch(text); named != nil {
 		path = strings.TrimRight(named[1], ".,")
+		s.judgeAdvised(path)
 	}
 	fill := strings.NewReplacer("PATH", path, "CLUSTER", s.spareCluster(), "GENERATION", fmt.Sprint(s.goodGeneration))
 	for _, m := range command.FindAllStringSubmatch(text, -1) {
@@ -47,6 +48,23 @@ func (s *scenario) remedies(text string) (lines []string) {
 		}
 	}
 	return lines
+}
+
+// judgeAdvised wants the snapshot that a failover names first to be the newest committed one, or what a restart has named. Otherwise
+// the user's obedience would excuse a loss. A failover leaves out one that is gone, or that the job could not start from.
+func (s *scenario) judgeAdvised(path string) {
+	var newest sim.File
+	s.oracle.with(func() { newest = s.oracle.newest(anyTerm) })
+	advised := s.storage.Files(path)
+	isUsable := len(s.storage.Files(newest.Path)) > 0 && s.takesState(s.spec()) && s.takesState(s.file)
+	wasNamed := len(s.requests(func(r *request) bool { return flink.SamePath(r.path, path) })) > 0
+	if isUsable && !wasNamed && len(advised) > 0 {
+		s.oracle.with(func() {
+			if advised[0].Run = s.oracle.counted(advised[0].Run); compareFiles(advised[0], newest) < 0 {
+				s.oracle.breaks(newestState, "the advice is %s, and the newest state is %s", path, newest.Path)
+			}
+		})
+	}
 }
 
 // spareCluster is a working cluster that has no part in the job's move.

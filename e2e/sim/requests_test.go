@@ -33,16 +33,17 @@ type request struct {
 	// setting is the field of the spec that allows the loss again and again; nil: the request counts once.
 	setting func(flink.Spec) bool
 
-	wasInSpec   bool      // the hub has shown the consent in the job's spec
-	metFailover bool      // the restart was there during a failover
-	startedBy   flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
-	isUsed      bool
-	from        string // the snapshot of that start
-	lostNothing bool   // that was the job's newest anyway
-	usedIn      int32  // the term that has saved
-	usedAt      time.Time
-	wasGivenUp  bool // another run saved in place of its own, so its loss never came about
-	end         *requestEnd
+	wasInSpec     bool      // the hub has shown the consent in the job's spec
+	metFailover   bool      // the restart was there during a failover
+	wasOpenAtLoss bool      // and before it: the lost cluster may have carried it out
+	startedBy     flink.Run // has taken the loss, and nothing is saved since. To repeat that start loses no more
+	isUsed        bool
+	from          string // the snapshot of that start
+	lostNothing   bool   // that was the job's newest anyway
+	usedIn        int32  // the term that has saved
+	usedAt        time.Time
+	wasGivenUp    bool // another run saved in place of its own, so its loss never came about
+	end           *requestEnd
 }
 
 // requestEnd is the end of a request as the user has learned it. A cluster is bound by it once it can know of it.

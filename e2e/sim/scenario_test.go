@@ -56,6 +56,7 @@ type scenario struct {
 	jars     map[string]jar // that the user has built, by checksum
 	git      *repository    // nil: the job has had no object
 	gone     bool           // the hub had no such job at the last look
+	wasLost  bool           // it was failing over at the last look
 	unproven bool           // no version has settled since an undelete
 	doubted  string         // the job's newest state when an undelete has last warned
 
