@@ -81,6 +81,8 @@ func (d *draft) facts(m Move) Facts {
 	becomesStateful := m.Spec != nil && m.Spec.Stateful() && m.Phase != Returning
 	// The next order takes the last report into account, and that can tell of a return to a version with state.
 	runsWithState := j.RunningSpec().Stateful() || d.reported().RunningSpec().Stateful()
+	sign := target.Status.Inventory.Sign
+	mayHaveStartedEmpty := m.IsFailover() && sign.Run > 0 && flink.IsNothing(sign.Origin) // only then are the job's specs read
 	return Facts{
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
 		Stateful: runsWithState || becomesStateful, Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
@@ -88,7 +90,7 @@ func (d *draft) facts(m Move) Facts {
 		RestartCanWait:      cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended && d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
 		KeepsHead:           d.keepsHeads(m.To),
 		Head:                j.History.Head,
-		OrderedStateless:    flink.IsNothing(target.Status.Inventory.Sign.Origin) && d.hasOrderedStatelessSince(source.Status.ObservedGeneration),
+		OrderedStateless:    mayHaveStartedEmpty && d.hasOrderedStatelessSince(source.Status.ObservedGeneration),
 		CalledOff:           calledOff(j.History),
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),
