@@ -72,6 +72,7 @@ func TestFromLastRelease(t *testing.T) {
 
 var (
 	launcherOnClassPath = regexp.MustCompile(`/[^:\x00]+/launcher\.jar`)
+	rightFromNowOn      = regexp.MustCompile(`Only from now on: +tallies`)
 	loggedComparison    = regexp.MustCompile(`Compared the state in .*`)
 )
 
@@ -131,7 +132,9 @@ func (s mixedReleases) edit(t *testing.T) {
 		}
 	}
 	for _, j := range []*tally{s.sql, s.shared} {
-		says(t, s.env.Run(t, "describe", "job", j.Name), "the earlier SQL wrote: tallies")
+		if described := s.env.Run(t, "describe", "job", j.Name); !rightFromNowOn.MatchString(described) {
+			t.Fatalf("want %s in:\n%s", rightFromNowOn, described)
+		}
 	}
 	s.checkJarKeepsState(t, "records", "files")
 }
