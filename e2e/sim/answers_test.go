@@ -192,7 +192,8 @@ func (s *scenario) readStatus() {
 	s.oracle.with(func() {
 		for _, r := range s.oracle.requests {
 			r.metFailover = r.metFailover || r.isRestart() && s.isLost()
-			r.wasOpenAtLoss = r.wasOpenAtLoss || r.isRestart() && !r.isUsed && s.isLost() && !s.wasLost
+			isOpenToHub := r.isRestart() && (!r.isUsed || s.oracle.wasUsedWhileAway(r))
+			r.wasOpenAtLoss = r.wasOpenAtLoss || isOpenToHub && s.isLost() && !s.wasLost
 		}
 	})
 	s.wasLost = s.isLost()

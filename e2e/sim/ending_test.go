@@ -180,7 +180,8 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 // choiceIsOpen reports whether the user has named a snapshot that was deleted before a run took it, or in a cluster that went silent
 // before it could report the start. So it is if the choice has ended for a job whose own state is in doubt.
 func (s *scenario) choiceIsOpen() bool {
-	mayHaveActedUnseen := len(s.requests(func(r *request) bool { return r.wasOpenAtLoss && !r.isUsed })) > 0
+	leavesNoOrigin := s.oracle.output == nil // only a run with a fence records what it has started from
+	mayHaveActedUnseen := len(s.requests(func(r *request) bool { return r.wasOpenAtLoss && (!r.isUsed || leavesNoOrigin) })) > 0
 	if mayHaveActedUnseen && s.isLost() {
 		return true
 	}

@@ -168,6 +168,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(7700186).withRestore(),
 		// A restart from a path without a snapshot is refused after a failover without a fence.
 		seekMix(7700340).withRestore(),
+		// An undeleted job fails over with a checkpoint of its predecessor, and the restored hub lacks its earlier versions.
+		seekMix(4033064367).withManualFailovers().withRestore(),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

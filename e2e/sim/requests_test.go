@@ -169,9 +169,13 @@ func (o *oracle) cannotKnowOfUse(r *request, start sim.Event) bool {
 // given it up. Its loss never came about, and the state that the job has shows no trace of that try.
 func (o *oracle) wasUsedInVain(r *request, start sim.Event) bool {
 	_, isLost := o.lostAt[r.usedIn]
+	return isLost && o.wasUsedWhileAway(r) && r.wasGivenUp && !r.isRestart() && start.Launch.Run.Term > r.usedIn
+}
+
+// wasUsedWhileAway reports whether a cluster has used a request after it last lost its connection.
+func (o *oracle) wasUsedWhileAway(r *request) bool {
 	leftAt, hasLeft := o.leftAt[o.clusters[o.terms[r.usedIn]]]
-	isUnreported := isLost && hasLeft && leftAt.Before(r.usedAt)
-	return isUnreported && r.wasGivenUp && !r.isRestart() && start.Launch.Run.Term > r.usedIn
+	return hasLeft && leftAt.Before(r.usedAt)
 }
 
 func (o *oracle) forbid(l loss, start sim.Event) {

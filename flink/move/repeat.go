@@ -2,6 +2,7 @@ package move
 
 import (
 	"cmp"
+	"path"
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -59,7 +60,8 @@ func foundBy(earlier []Move, snapshot string) (m Move, replaceable bool) {
 	for _, m := range slices.Backward(earlier) {
 		if checkpoint && m.IsFailover() && sameSnapshot(m.Snapshot, snapshot) {
 			term := termOf(snapshot)
-			ofLostTerm := term > 0 && (term == m.Term || term == m.EarlierTerm)
+			isOwn := !flink.AddressOf(snapshot).JobDirectory(path.Base(m.Below)).IsZero() // an undeleted job counts its terms anew
+			ofLostTerm := isOwn && term > 0 && (term == m.Term || term == m.EarlierTerm)
 			return m, m.Chosen == "" && !m.Final && ofLostTerm
 		}
 	}

@@ -136,7 +136,7 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 
 func waysToUnblock(f *Facts) []flink.Remedy {
 	ways := flink.Remedies(flink.RemedyEdit)
-	if f.Job.Generation > 1 {
+	if f.Job.Generation > 1 && !f.Job.LacksLastVersion {
 		ways = append(ways, flink.Remedy{Kind: flink.RemedyRollBackTo})
 	}
 	for _, way := range f.Status.RefusedChange.Ways() {

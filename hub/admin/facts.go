@@ -49,6 +49,10 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.Job.RolloutWaitsUntil = s.cfg.Jobs.RolloutWaitsUntil(view, job)
 	}
 	known.Move, known.Restore = s.factsOfMove(view, job, c, known.Now), s.factsOfRestore(view, job)
+	if job.AwaitsTarget() {
+		_, isKnown := s.cfg.Store.History(job)(job.Generation - 1)
+		known.Job.LacksLastVersion = !isKnown
+	}
 	if mayRefuseRemedies := known.Move != nil || known.Restore != nil || job.Deleting || command.IsRemoved(c); mayRefuseRemedies {
 		known.Accepts = command.WorldOf(view, s.cfg.Store, job).Accepted()
 	}
