@@ -322,6 +322,21 @@ func TestKilledWrapperDoesNotHideItsJVM(t *testing.T) {
 	}
 }
 
+func TestATaskManagerHasEndedAlthoughItHasLeftAWorker(t *testing.T) {
+	w := newWorld(t)
+	w.script("tm", "sleep 601 &\nexit 137")
+	r, l := w.agent(), launch("u1", 1, 1)
+	w.ensure(r, l)
+	eventually(t, "its end", func() bool {
+		all := w.observe(r, l).TaskManagers
+		return len(all) == 1 && all[0].State == flink.ProcessExited && all[0].ExitCode == 137
+	})
+	if left := w.pids("sleep\x00601"); len(left) > 0 {
+		t.Errorf("its worker lives: %v", left)
+	}
+	w.end(r, l)
+}
+
 func TestLostTaskManagerIsReplacedUnderANewName(t *testing.T) {
 	w := newWorld(t)
 	r, l := w.agent(), launch("u1", 1, 2)

@@ -10,11 +10,13 @@ import (
 )
 
 // wrapper runs a command and writes its exit status to the file named by $0. It
-// catches the signals that end the command, so as to live to write it.
+// catches the signals that end the command, so as to live to write it. Then it kills what the command has left, such as the
+// Python workers of a TaskManager: they carry its marker, so it would count as alive.
 const wrapper = `trap : TERM INT HUP
 "$@"
 code=$?
-echo $code >"$0.tmp" && mv "$0.tmp" "$0"`
+echo $code >"$0.tmp" && mv "$0.tmp" "$0"
+kill -KILL 0`
 
 const searchPath = "PATH=/usr/local/bin:/usr/bin:/bin"
 
