@@ -170,6 +170,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(7700340).withRestore(),
 		// An undeleted job fails over with a checkpoint of its predecessor, and the restored hub lacks its earlier versions.
 		seekMix(4033064367).withManualFailovers().withRestore(),
+		// A restart is refused for its state, and the snapshot that the job came with is gone.
+		seekMix(323893668).withRestore(),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

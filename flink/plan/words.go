@@ -107,6 +107,7 @@ const (
 	twoExceedLimit     = "two runs do not fit into %s"
 	twoDoNotFit        = "there is no memory for two runs: the next one needs %s, and %s is free"
 	noSecondTry        = "it could not start before, and another try would stop the job first"
+	ownSnapshotIsGone  = "But the job's own snapshot is gone"
 	recordLost         = "the agent lost its record of this job and found nothing running"
 )
 
