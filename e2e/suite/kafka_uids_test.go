@@ -87,7 +87,8 @@ func (j *takings) allow(t *testing.T, reason, way string) {
 	t.Log(why)
 	command := []string{"allow-change", j.Name, "--id", refusedChangeID(t, j.env, j.Job), "--state", way}
 	says(t, why, strings.Join(command, " "))
-	saysNoneOf(t, why, "It is not known")
+	aboutState := strings.ReplaceAll(why, "It is not known what this start does to Print", "") // no connector answers for that sink
+	saysNoneOf(t, aboutState, "It is not known")
 	j.env.Run(t, append(command, "--wait", timeout)...)
 	j.WaitReady(t)
 }
