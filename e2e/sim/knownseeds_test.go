@@ -172,6 +172,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(4033064367).withManualFailovers().withRestore(),
 		// A restart is refused for its state, and the snapshot that the job came with is gone.
 		seekMix(323893668).withRestore(),
+		// An agent comes back and replays by a consent that has ended, while a later consent is open.
+		seekMix(323900243).withRestore(),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

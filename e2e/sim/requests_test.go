@@ -115,7 +115,8 @@ func (o *oracle) take(l loss, start sim.Event) (isAllowed bool) {
 		if !o.names(r, l, start) || !o.counts(r, start) {
 			continue
 		}
-		if isAllowed = true; restores(start) && !isLost && r.mayHaveCaused(start) {
+		isAllowed = true
+		if restores(start) && !isLost && r.mayHaveCaused(start) && !o.hasOtherConsent(r, start) {
 			r.startedBy, r.from = run, start.File.Path
 			r.lostNothing = l == otherSnapshot && r.from == o.newest(run.Term).Path
 		}
@@ -126,6 +127,13 @@ func (o *oracle) take(l loss, start sim.Event) (isAllowed bool) {
 // mayHaveCaused is false for a run of an order that came before the restart, also if it starts from the same snapshot.
 func (r *request) mayHaveCaused(start sim.Event) bool {
 	return !r.isRestart() || start.Launch.Restart > r.restartsBefore
+}
+
+// hasOtherConsent reports whether a run has the id of another consent that the user gave, so that it does not use this one up.
+func (o *oracle) hasOtherConsent(r *request, start sim.Event) bool {
+	id := start.Launch.Spec.StateChange.ID
+	wasGiven := slices.ContainsFunc(o.requests, func(other *request) bool { return other.consent.ID == id })
+	return r.allows == changedState && id != "" && id != r.consent.ID && wasGiven
 }
 
 // names reports whether a request is about this very loss.
