@@ -188,15 +188,16 @@ func (s *scenario) readStatus() {
 		s.endRequests("was refused", (*request).isRestart)
 	}
 	isPending := func(r *request) bool { return !r.hasActed() && (r.isRestart() || r.wasInSpec) }
+	isNewFailover := s.isLost() && !st.GetMove().GetBeganAt().AsTime().Equal(s.lastMoveAt)
 	failoverStarts := s.isLost() && st.GetMove().GetPhase() == "Starting" // the status names its snapshot
 	s.oracle.with(func() {
 		for _, r := range s.oracle.requests {
 			r.metFailover = r.metFailover || r.isRestart() && s.isLost()
 			isOpenToHub := r.isRestart() && (!r.isUsed || s.oracle.wasUsedWhileAway(r))
-			r.wasOpenAtLoss = r.wasOpenAtLoss || isOpenToHub && s.isLost() && !s.wasLost
+			r.wasOpenAtLoss = r.wasOpenAtLoss || isOpenToHub && isNewFailover
 		}
 	})
-	s.wasLost = s.isLost()
+	s.lastMoveAt = st.GetMove().GetBeganAt().AsTime()
 	if s.hasOpen(isPending) && !failoverStarts {
 		s.noteChoiceOfFailover()
 		why, _ := s.world.Command(s.t.Context(), "", "why", jobName)

@@ -45,6 +45,7 @@ type scenario struct {
 	versions       int
 	good           []flink.Spec // the last version of which the hub can know that it settled, then the working ones asked for since
 	goodGeneration int32        // of good[0]
+	lastMoveAt     time.Time    // when the move began that the last look showed
 
 	cut, stopped map[string]bool      // by cluster
 	awaySince    map[string]time.Time // the last time
@@ -56,7 +57,6 @@ type scenario struct {
 	jars     map[string]jar // that the user has built, by checksum
 	git      *repository    // nil: the job has had no object
 	gone     bool           // the hub had no such job at the last look
-	wasLost  bool           // it was failing over at the last look
 	unproven bool           // no version has settled since an undelete
 	doubted  string         // the job's newest state when an undelete has last warned
 
@@ -337,8 +337,9 @@ func (s *scenario) execute(stdin string, args []string, mayMove bool, asked ...*
 	}
 	s.look()
 	s.readAnswer(args, asked, out, code)
-	if s.moveBeganNow() && !mayMove {
-		s.breaks(staysPut, "it leaves for %s", s.job.GetStatus().GetMove().GetTo())
+	move := s.job.GetStatus().GetMove()
+	if leaves := move.GetFrom() != move.GetTo(); leaves && s.moveBeganNow() && !mayMove {
+		s.breaks(staysPut, "it leaves for %s", move.GetTo())
 	}
 	return out, code
 }
