@@ -174,6 +174,8 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(323893668).withRestore(),
 		// An agent comes back and replays by a consent that has ended, while a later consent is open.
 		seekMix(323900243).withRestore(),
+		// The backup has a blocked failover that is to start without state, and a later restart has ended that request.
+		seekMix(323901952).withRestore(),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

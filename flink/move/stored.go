@@ -248,8 +248,14 @@ func (m Move) Retry(now time.Time) Move {
 	return f.stored()
 }
 
-// Resumed is the move in a hub that was restored: the age of the backup does not count against the limit of its phase.
-func (m Move) Resumed(now time.Time) Move { return m.inPhase(m.Phase, now, m.Why) }
+// Resumed is the move in a hub that was restored: the age of the backup does not count against the limit of its phase. A failover
+// that waits drops a person's choice of state, since no agent can tell whether that was withdrawn after the backup.
+func (m Move) Resumed(now time.Time) Move {
+	if m.IsFailover() && m.Phase == Preparing {
+		m.Chosen = ""
+	}
+	return m.inPhase(m.Phase, now, m.Why)
+}
 
 func (m Move) inPhase(p Phase, now time.Time, why string) Move {
 	j := m.journey()

@@ -323,6 +323,9 @@ func (s *Service) settleOrder(t *store.Txn, row store.FeedRow, facts recovery.Or
 	default:
 		if j.Moving() {
 			j.Move = new(j.Move.Resumed(t.Now()))
+			if restart := history.OpenIn(j.History).Restart; j.AwaitsTarget() && restart.From != "" {
+				j.History = history.Close(j.History, restart, flink.IntentNotKnown, t.Now())
+			}
 			t.PutJob(j)
 		}
 	}
