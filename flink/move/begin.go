@@ -47,9 +47,11 @@ func (d *draft) beginJourney(to, by string, term int32) journey {
 		ID: retain.FreshID(d.job.Requests, d.now), By: by, Snapshot: source.Report.LastWords.Snapshot.Path, progress: progress{Began: d.now},
 		route: route{From: holder.ClusterUID, To: to, Term: holder.Term, Arrival: term, SourceRestart: restart, TargetRestart: restart + 1},
 	}
+	head := d.job.History.Head
+	noRunReportsHead := head.Forgone || head.Kind == flink.HeadKnown && source.Report.Status.Run == 0
 	if from := d.unusedArrival(); from != "" {
 		j.Snapshot = from
-	} else if head := d.job.History.Head; j.Snapshot == "" && (head.Forgone || head.Kind == flink.HeadKnown && source.Report.Status.Run == 0) {
+	} else if j.Snapshot == "" && noRunReportsHead {
 		j.Snapshot = head.Snapshot
 	}
 	j.enter(Preparing, d.now, "")

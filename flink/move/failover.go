@@ -142,7 +142,8 @@ func (f *failover) awaitState(facts Facts) {
 	needsList := (f.Chosen == "" || choiceMayBeUsed) && facts.Stateful
 	triedFence := f.sign(facts.Target).Request != ""
 	hasJustPassed := f.PassedAt.Before(f.Since)
-	listMayCome := f.Below != "" && have.Trouble == "" && (hasJustPassed || facts.Now.Sub(f.PassedAt) <= AskAgainAfter)
+	hasTimeForList := hasJustPassed || facts.Now.Sub(f.PassedAt) <= AskAgainAfter
+	listMayCome := f.Below != "" && have.Trouble == "" && hasTimeForList
 	fenceIsOpen := f.Fences && !listed && (needsList || !triedFence)
 	switch {
 	case f.Canceled:

@@ -102,7 +102,8 @@ func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
 func refusesRestart(h flink.History, st flink.Status) bool {
 	last := history.Last(h, flink.Intent.IsRestart)
 	hasEndedWithIt := !last.ClosedAt.Before(st.Condition(flink.ConditionStalled).LastTransitionTime)
-	return last.Outcome == flink.IntentRefused && last.From != "" && (hasEndedWithIt || sameSnapshot(st.Restored.Intended, last.From))
+	isRefusedChoice := last.Outcome == flink.IntentRefused && last.From != ""
+	return isRefusedChoice && (hasEndedWithIt || sameSnapshot(st.Restored.Intended, last.From))
 }
 
 const reasonSnapshotMissing = "SnapshotMissing"
