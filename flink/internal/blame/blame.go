@@ -59,6 +59,9 @@ func (f Facts) listSkips() []flink.Remedy {
 
 func (f Facts) nameRecord() string {
 	parts := strings.Split(f.Proven.Place, ":")
+	if len(parts) < 3 { // a record that this release has not written
+		return fmt.Sprintf(recordIs, f.Proven.Place, "?", "?")
+	}
 	source, topic, hasSource := strings.Cut(parts[0], "/")
 	if hasSource {
 		return fmt.Sprintf(recordIs, topic+" of source "+source, parts[1], parts[2])

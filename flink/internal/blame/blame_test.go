@@ -22,6 +22,7 @@ func TestOnlyWhatCanWorkIsOffered(t *testing.T) {
 		{blame.Facts{SQL: sql, HasOthers: true, Proven: provenBy("step")}, "WHERE", "[skip-record]"},
 		{blame.Facts{SQL: sql, MayCheck: true, Cause: cast, Proven: provenBy("sink")}, "WHERE", "[skip-record]"},
 		{blame.Facts{MayCheck: true, Proven: provenBy("step")}, "topic pay of source eu, partition 0, offset 7", "[skip-record]"},
+		{blame.Facts{Proven: flink.FailedRecord{Place: "pay", By: "step"}}, "topic pay, partition ?", "[skip-record]"},
 		{blame.Facts{SQL: sql, Failures: 2, Unsaved: "offsets 1 to 9", Proven: provenBy("")}, "offsets 1 to 9", "[]"},
 		{blame.Facts{Failures: 4, Unsaved: "offsets 1 to 9", Cause: flink.Cause{Record: provenBy("step")}}, "No single record", "[]"},
 	} {
