@@ -85,7 +85,13 @@ func (p *facts) goesOn() bool {
 
 // outdated reports whether a run is to be replaced: the order asks for something else, and that can start.
 func (p *facts) outdated(r *RunRecord) bool {
-	return (p.differs(r) || r.Intents.Start != p.open().Restart.ID) && !p.refused()
+	return (p.differs(r) || r.Intents.Start != p.open().Restart.ID || p.restoresTooStrictly(r)) && !p.refused()
+}
+
+// restoresTooStrictly reports whether a run was submitted without spec.allowNonRestoredState, which the order has now. Its failure
+// would say nothing of the order.
+func (p *facts) restoresTooStrictly(r *RunRecord) bool {
+	return r.Phase == PhaseSubmitted && p.order.Spec.AllowNonRestoredState && !r.Spec.AllowNonRestoredState
 }
 
 // differs reports whether a run was started from something else than the order now asks for.
@@ -206,7 +212,7 @@ func (p *ledger) resetForOrder() {
 	if c == nil || c.End != nil && c.End.Kind != EndFinished {
 		return
 	}
-	if p.skipEndedRestarts(c); c.startedAs() != p.asked() && !p.differs(c) {
+	if p.skipEndedRestarts(c); c.startedAs() != p.asked() && !p.differs(c) && !p.restoresTooStrictly(c) {
 		slots := c.Spec.Slots
 		c.Generation, c.Tuned, c.Spec = p.order.Generation, p.m.Tuning.Version, p.order.Spec
 		c.Spec.Slots = slots
