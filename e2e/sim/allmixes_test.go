@@ -41,3 +41,5 @@ func drawKindOfMix(seed uint64) kindOfMix {
 	}
 	return lots[rand.New(rand.NewPCG(seed, 5)).IntN(len(lots))]
 }
+
+func drawMix(seed uint64) mix { return drawKindOfMix(seed).draw(seed) }

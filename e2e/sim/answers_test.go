@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/internal/summary"
 )
 
@@ -181,6 +182,9 @@ func (s *scenario) forget(match func(*request) bool) {
 // readStatus ends the requests that the job, as a user sees it, no longer has.
 func (s *scenario) readStatus() {
 	st := s.job.GetStatus()
+	if st.GetSituation() == string(recovery.Missing) { // this is the job of the backup, which ends nothing that came later
+		return
+	}
 	if !summary.Moving(st) { // a move has a spec of its own
 		s.readSpec()
 	}

@@ -192,3 +192,23 @@ func TestAnEditStartsNoJobInTheTermOfAReplacedCluster(t *testing.T) {
 		}
 	}).check(t)
 }
+
+func TestAJobKeepsItsStateUntilTheChoiceOfAFailoverHasSaved(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, func(s *scenario) {
+		older := s.oldSavepoint()
+		s.powerOff("north")
+		s.wait(35 * time.Second)
+		newest := s.newestPath()
+		s.stopAgent("south")
+		s.failOver("south")
+		s.deploy(sim.Crashes)
+		s.succeeds("restart clicks --from " + older)
+		s.startAgent("south")
+		s.wait(2 * settle)
+		s.says("Generation 1 keeps running")
+		if from := s.startedFrom(); from.Path != newest {
+			s.breaks(newestState, "the job has started from %q, want %s", from.Path, newest)
+		}
+	}).check(t)
+}

@@ -176,6 +176,14 @@ func TestKnownSeeds(t *testing.T) {
 		seekMix(323900243).withRestore(),
 		// The backup has a blocked failover that is to start without state, and a later restart has ended that request.
 		seekMix(323901952).withRestore(),
+		// A run from the snapshot that is named during a failover crashes, and the last good version cannot take that snapshot.
+		drawMix(323892825),
+		// The backup lacks a failover that has fenced the job.
+		drawMix(223317912), drawMix(223317984),
+		// The restored hub shows the spec of its backup for a while, which lacks an open consent.
+		drawMix(223318095),
+		// spec.allowNonRestoredState comes after a run has failed without it.
+		drawMix(223318346),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

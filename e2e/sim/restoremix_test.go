@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
 var restoreSeeds = flag.String("restore-seeds", "", "seeds of TestRestoreInAMix: N, or FIRST-LAST")
@@ -73,6 +75,19 @@ func (s *scenario) restore(file string) {
 		s.good = good // the hub has shown the versions of the deleted job meanwhile
 	case !strings.Contains(out, "Nothing to settle"):
 		s.breaks(wayOut, "%s", out)
+	}
+	if !s.deleted && (failsOver || hasLostCluster) {
+		s.repeatLostFailover()
+	}
+}
+
+// repeatLostFailover does what the manual says if a failover that the backup lacks has fenced the job. The hub cannot do that by
+// itself: the marker does not say whether the job runs in a cluster that the backup lacks too.
+func (s *scenario) repeatLostFailover() {
+	s.wait(settle)
+	if s.job.GetStatus().GetSituation() == string(plan.Fenced) {
+		why, _ := s.run("why clicks")
+		s.obey("restart clicks", why)
 	}
 }
 

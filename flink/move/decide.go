@@ -62,8 +62,10 @@ type Report struct {
 	LastWords  flink.Status   // state, snapshot, directory and time, also if the agent has lost its record since
 	Forgotten  *flink.History // of earlier reports: see history.Forgotten
 	RecordLost bool
-	Refused    bool // the job's newest order, with Refusal
-	Refusal    string
+	// WasForgotten is set if the agent has said in this term that it has no record, also if an edit has started the job since.
+	WasForgotten bool
+	Refused      bool // the job's newest order, with Refusal
+	Refusal      string
 }
 
 // Event is a command, or Advance. The hub has checked that the job and the target may take it.

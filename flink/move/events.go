@@ -19,7 +19,8 @@ func (e Advance) decide(d *draft) {
 	if m == nil || m.Over() {
 		return
 	}
-	if !e.Check && d.targetLostItsRecord(*m) {
+	targetHasJob := !e.Check && !m.IsFailover() && (m.Phase == Starting || m.Phase == Returning)
+	if targetHasJob && d.findUnread("").Has(m.To, TermForgotten) {
 		FailOver{To: d.destination(*m), By: m.By}.decide(d)
 		return
 	}
@@ -38,27 +39,13 @@ func (e Advance) decide(d *draft) {
 		return
 	}
 	d.carryOutMove(next.read())
-	if d.sourceWasReplaced(next) {
+	// An edit that has waited for the end of the move could start the job in the term of a lost cluster, which nothing fences.
+	staysAtSource := !next.IsFailover() && next.Phase == Undoing && d.job.Holder.Term == next.Term
+	isReplaced := d.clusters[next.From].Replaced && d.holderSaid().LastWords.State != flink.Finished
+	if staysAtSource && isReplaced && d.findUnread("").Has(next.From, TermForgotten) {
 		d.job.Move = new(next.Abort(d.now, next.Why))
 		FailOver{To: next.From, By: "hub"}.decide(d)
 	}
-}
-
-// sourceWasReplaced reports whether a move is undone in a cluster that has taken the place of a lost one, and never had the job. The
-// job needs a new term there at once: an edit that has waited for the end of the move could start it in that of the lost cluster.
-func (d *draft) sourceWasReplaced(m Move) bool {
-	said := d.said(m.From, m.Term)
-	staysAtSource := !m.IsFailover() && m.Phase == Undoing && d.job.Holder.Term == m.Term
-	neverHadJob := d.clusters[m.From].Replaced && lostItsRecord(said.Status)
-	return staysAtSource && neverHadJob && said.LastWords.State != flink.Finished
-}
-
-// targetLostItsRecord reports whether a move has given the job to a cluster that no longer knows what came of that. The job may
-// have committed there, and only the search of a failover finds that state.
-func (d *draft) targetLostItsRecord(m Move) bool {
-	hasJob := !m.IsFailover() && (m.Phase == Starting || m.Phase == Returning)
-	said := d.said(m.To, m.ArrivalTerm())
-	return hasJob && (said.RecordLost || lostItsRecord(said.Status))
 }
 
 // destination is the cluster in which a move is to end.
@@ -87,7 +74,8 @@ func (d *draft) facts(m Move) Facts {
 		Source: source.Status, Target: target.Status, SourceGone: !from.HasOrder || from.Removed, TargetGone: !to.HasOrder || to.Removed,
 		Stateful: runsWithState || becomesStateful, Suspended: j.Spec.State == flink.StateSuspended, Now: d.now,
 		Named:               append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot),
-		RestartCanWait:      cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended && d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
+		RestartCanWait:      d.keepsHistories(m.To) && d.open().Restart.IsOpen(),
+		ArrivesSuspended:    cmp.Or(m.Spec, &j.Spec).State == flink.StateSuspended,
 		KeepsHead:           d.keepsHeads(m.To),
 		Head:                j.History.Head,
 		OrderedStateless:    mayHaveStartedEmpty && d.hasOrderedStatelessSince(source.Status.ObservedGeneration),

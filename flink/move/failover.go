@@ -152,7 +152,7 @@ func (f *failover) awaitState(facts Facts) {
 		f.askAgain(facts.Now, facts.Target.Check.Explanation())
 	case passed && fenceIsOpen:
 		f.awaitFence(facts)
-	case passed && !listed && listMayCome && (f.leavesChoiceOpen(facts) || !facts.Stateful && facts.KeepsHead):
+	case passed && !listed && listMayCome && (f.canLeaveChoiceOpen(facts) || !facts.Stateful && facts.KeepsHead):
 		if hasJustPassed {
 			f.PassedAt = facts.Now
 		}
@@ -206,6 +206,9 @@ func (f *failover) awaitStart(facts Facts) {
 	ranUnseen := termOf(t.Snapshot.Path) == f.Arrival && !sameSnapshot(t.Snapshot.Path, f.startsFrom())
 	switch {
 	case f.hasArrived(facts), failed && ranUnseen:
+		if f.Chosen == facts.CalledOff { // the job has gone on from its own state
+			f.Chosen = ""
+		}
 		f.RunsAt = facts.Now
 		f.enter(Moved, facts.Now, "") // who is lost forgets the job when it comes back
 	case failed && t.RecordedRestart >= f.TargetRestart:
@@ -244,20 +247,17 @@ func (f *failover) carryOut(d *draft) {
 		}
 		f.standBy(d, f.Spec, r)
 	case f.Phase == Starting:
-		how := stateIsOwn
 		if f.Chosen == "" { // the search has found the state after it
 			d.close(d.open().Restart, flink.IntentNotKnown)
 		} else {
 			d.endConsentOpenSince(f.Began)
 		}
-		if facts := d.facts(f.stored()); f.StartsEmpty || f.leavesChoiceOpen(facts) {
-			how = f.takeOwnState(facts)
-		}
+		how := f.settleArrival(d.facts(f.stored()))
 		if arrival := d.pendingArrival(); arrival.Kind == flink.IntentStateNotKnown {
 			f.Doubted = cmp.Or(f.Doubted, arrival.From)
 		}
 		if f.Doubted != "" && sameSnapshot(f.Doubted, f.Snapshot) {
-			how = stateIsNotKnown
+			how = f.orChosen(stateIsNotKnown)
 		}
 		if f.Chosen != "" {
 			f.ChoiceGivenIn = cmp.Or(f.ChoiceGivenIn, f.Arrival)
@@ -268,7 +268,7 @@ func (f *failover) carryOut(d *draft) {
 			d.dismiss(tombstone(d.job.Job), f.From, f.Term) // it hears that when it comes back
 		}
 	case f.Phase == Undoing && (f.From == f.To || d.job.Holder.ClusterUID == f.To): // there is nowhere else to go
-		f.arrive(d, stateIsOwn)
+		f.arrive(d, f.orChosen(stateIsOwn))
 		f.Phase, f.Spec = Failed, nil
 	case f.Phase == Undoing:
 		f.stayAtSource(d)

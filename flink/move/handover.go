@@ -77,7 +77,10 @@ func (h *handover) arrive(d *draft, how certainty) {
 	j := &d.job
 	h.switchSpec(d, h.To)
 	j.Requests = slices.DeleteFunc(slices.Clone(j.Requests), func(r flink.Request) bool { return r.Verb != flink.HoldTuning })
-	from := h.startsFrom()
+	from := h.Snapshot
+	if how == stateIsChosen {
+		from = h.Chosen
+	}
 	switch {
 	case j.RunningSpec().Stateful():
 	case !d.keepsHeads(h.To):
@@ -86,9 +89,6 @@ func (h *handover) arrive(d *draft, how certainty) {
 		from, how = d.findOwnState()
 	}
 	h.TargetRestart = d.unusedRestart(h.TargetRestart)
-	if h.Chosen != "" {
-		how = stateIsChosen
-	}
 	d.bringState(h.Arrival, h.TargetRestart, from, how)
 	d.assign(h.To, h.Arrival, "moved here")
 }

@@ -113,9 +113,9 @@ func (f *failover) choose(d *draft, from, who string) {
 // followChoice is for a failover that asks its target again. A choice that has ended is dropped, and one that the job could not
 // start from is shown as open.
 func (f *failover) followChoice(d *draft) {
-	switch last := history.LastStart(d.job.History); {
-	case f.Chosen == "" || d.open().Restart.IsOpen():
-	case last.IsRestart() && last.HasEnded():
+	switch last := history.Last(d.job.History, flink.Intent.IsRestart); {
+	case f.Chosen == "" || last.IsOpen():
+	case last.HasEnded() && (last.From == f.Chosen || last == history.LastStart(d.job.History)):
 		f.Chosen = ""
 	default:
 		f.choose(d, f.Chosen, last.Who)
@@ -175,25 +175,43 @@ func (d *draft) findOwnState() (string, certainty) {
 	return from, stateIsOwn
 }
 
-// leavesChoiceOpen reports whether the job arrives with its own state, and its restart stays a request that can end. A job that
-// starts at once takes the choice as its state.
-func (f *failover) leavesChoiceOpen(facts Facts) bool {
+// canLeaveChoiceOpen reports whether the job can arrive with its own state, so that a person's choice stays a request that can end.
+func (f *failover) canLeaveChoiceOpen(facts Facts) bool {
 	return f.Chosen != "" && facts.Stateful && facts.RestartCanWait
 }
 
-// takeOwnState puts the result of the search in the place of the choice.
-func (f *failover) takeOwnState(facts Facts) certainty {
+// settleArrival says what the job arrives with. A run from a person's choice is an attempt beside the job's own state. The choice
+// takes the place of that state only if the job starts at once, and has no certain state that it could go back to.
+func (f *failover) settleArrival(facts Facts) certainty {
+	if !f.StartsEmpty && !f.canLeaveChoiceOpen(facts) {
+		return f.orChosen(stateIsOwn)
+	}
 	have, state := facts.Target.Inventory, f.newestState(facts)
 	hasSaved := len(retain.Newest(have.Stored)) > 0
 	isFound := slices.Contains(have.Copied, f.request()) && state.doubt == "" && (!flink.IsNothing(state.path) || !hasSaved)
-	if f.Chosen = ""; !isFound {
-		return stateIsNotKnown
+	canGoBack := isFound && !flink.IsNothing(state.path) && have.DamageOf(state.path).IsZero() && !sameSnapshot(state.path, f.Unusable)
+	if facts.ArrivesSuspended {
+		f.Chosen = ""
 	}
-	if !flink.IsNothing(state.path) {
-		f.Snapshot, f.SnapshotAt = state.path, state.at
+	switch {
+	case f.Chosen != "" && !canGoBack:
+		return stateIsChosen
+	case !isFound:
+		return stateIsNotKnown
+	case !flink.IsNothing(state.path):
+		f.Snapshot = state.path
+		f.SnapshotAt = state.at
 		f.Final = f.Final || f.StartsEmpty && f.isBehindFence(facts)
 	}
 	return stateIsOwn
+}
+
+// orChosen is how a handover knows its state if a person's choice is not left open.
+func (h *handover) orChosen(how certainty) certainty {
+	if h.Chosen != "" {
+		return stateIsChosen
+	}
+	return how
 }
 
 // calledOff is Facts.CalledOff.

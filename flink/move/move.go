@@ -149,7 +149,7 @@ func (m *plannedMove) carryOut(d *draft) {
 		} else if named != "" && j.History.Head.Kind == flink.HeadMayBeOlder && !d.open().Arrival.IsOpen() {
 			how = stateIsNotKnown
 		}
-		m.arrive(d, how)
+		m.arrive(d, m.orChosen(how))
 		if source := d.said(m.From, m.Term).Status; source.Files.Final && sameSnapshot(source.Snapshot.Path, m.startsFrom()) {
 			d.annotateLastOrder(flink.BorrowAnnotation, m.startsFrom())
 		}

@@ -276,8 +276,10 @@ type Facts struct {
 	MayHaveRunElsewhere    bool     // in a term that the hub has lost
 	// CalledOff is what the last restart named, if that was refused or withdrawn. A run may have tried it all the same.
 	CalledOff string
-	// RestartCanWait is set if the job arrives suspended, at an agent that keeps its restart open.
+	// RestartCanWait is set if the job has an open restart, and goes to an agent that keeps it open.
 	RestartCanWait bool
+	// ArrivesSuspended is Suspended for the spec that the job gets at the target.
+	ArrivesSuspended bool
 	// KeepsHead is set if the target keeps the state of a job whose version is stateless.
 	KeepsHead bool
 	// Head is the job's state as its cluster has last reported it.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
@@ -157,10 +158,7 @@ func (f *Fleet) passToSuccessor(ctx context.Context, view *store.View, removed s
 // comeBack has a job that a cluster had go on in the one that took its place.
 func (f *Fleet) comeBack(ctx context.Context, r reader, j store.Job, now store.Cluster, had string) {
 	row, _ := f.Store.Status(j.UID)
-	// An edit can start the job before the next look. It would then run in the term of the lost cluster, which nothing fences.
-	hasJustLostRecord := time.Since(row.RecordLostAt) < 10*lookEvery
-	lacksRecord := row.Before != nil || row.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost
-	unknown := had != now.UID || lacksRecord || hasJustLostRecord
+	unknown := had != now.UID || command.HolderHas(r, j, row, move.TermForgotten)
 	// A move out of the cluster, such as that of a drain, is undone without the job's record, and brings nothing back.
 	again := j.Move != nil && j.Move.Began.After(now.JoinedAt) && (j.Move.IsFailover() || j.Move.From != had)
 	needsRescue := unknown && !again && row.LastWords().State != flink.Finished

@@ -39,7 +39,7 @@ func (s *Service) world(r reader, j store.Job, now time.Time, clusterUIDs ...str
 	}
 	w.LostAt = lostAt(r, w.Job.Holder, now)
 	for _, m := range w.Job.AllMoves() {
-		if m.IsFailover() && !j.Moving() { // it may have to be repeated
+		if m.IsFailover() && (!j.Moving() || j.Deleting) { // it may have to be repeated, or has left a doubt
 			clusterUIDs = append(clusterUIDs, m.From)
 		}
 	}

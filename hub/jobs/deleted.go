@@ -25,11 +25,12 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 		Doubt: doubtOf(j, hasEnded, hasRun, last),
 	}
 	head := j.History.Head
-	deleted.Snapshot = cmp.Or(s.world(t, j, t.Now()).ArrivedWith(), last.Path, head.Snapshot)
+	w := s.world(t, j, t.Now())
+	deleted.Snapshot = cmp.Or(w.ArrivedWith(), last.Path, head.Snapshot)
 	if arrival := history.OpenIn(j.History).For(j.Spec).Arrival; arrival.Kind == flink.IntentStateNotKnown || arrival.By == flink.IntentByUndeleteInDoubt {
 		deleted.Doubt = cmp.Or(deleted.Doubt, store.DoubtUnsaved)
 	}
-	deleted = afterFailovers(t, movable(t, j), deleted)
+	deleted = addUnreadTerms(w, deleted)
 	if deleted.Doubt != store.DoubtMayRun && !row.Status.Inventory.DamageOf(deleted.Snapshot).IsZero() {
 		deleted.Doubt = store.DoubtDamaged
 	}
@@ -51,27 +52,19 @@ func (s *Service) slotsLeftBy(j store.Job, last flink.Status) flink.Slots {
 	return slices.DeleteFunc(last.OpenSlots(j.Acknowledged), func(slot flink.Slot) bool { return slot.Shared })
 }
 
-// afterFailovers adds the doubts of the failovers since which a job has saved nothing. Later moves only pass their snapshot on.
-func afterFailovers(t *store.Txn, j move.Job, deleted store.DeletedJob) store.DeletedJob {
-	if j.StartsFromReplaceable() && flink.SamePath(history.LastNamed(j.Job), deleted.Snapshot) {
+// addUnreadTerms adds the doubts of the terms that may have a newer state than a deleted job's snapshot.
+func addUnreadTerms(w move.World, deleted store.DeletedJob) store.DeletedJob {
+	if w.Job.StartsFromReplaceable() && flink.SamePath(history.LastNamed(w.Job.Job), deleted.Snapshot) {
 		deleted.Doubt = cmp.Or(deleted.Doubt, store.DoubtUnsaved)
 	}
-	for _, m := range j.AllMoves() {
-		isNewest := j.Move != nil && m.ArrivalTerm() == j.Move.ArrivalTerm()
-		isUnsavedHere := isNewest && m.To == j.Holder.ClusterUID && !history.HasSavedIn(j.History, m.ArrivalTerm())
-		isPassedOn := !isNewest && flink.SamePath(m.StartsFrom(), deleted.Snapshot)
-		if !m.IsFailover() || !isUnsavedHere && !isPassedOn {
-			continue
+	for _, term := range w.Unread(deleted.Snapshot) {
+		canDiscardState := term.End == move.TermListed && w.Job.Spec.Stateful()
+		if term.End == move.TermUnread || canDiscardState {
+			deleted.Cluster = w.Clusters[term.Cluster].Name
+			deleted.Doubt = store.DoubtMayRun
 		}
-		_, hasOrder := t.Order(m.From, j.UID)
-		hasNotEnded := hasOrder && m.From != j.Holder.ClusterUID // the lost cluster has not reported the job's end
-		canDiscardState := hasNotEnded && !m.Final && j.Spec.Stateful()
-		wasGivenUp := isUnsavedHere && m.Phase == move.Failed
-		if wasGivenUp || canDiscardState {
-			deleted.Cluster, deleted.Doubt = clusterName(t, m.From), store.DoubtMayRun
-		}
-		if wasGivenUp && !flink.IsNothing(m.StartsFrom()) {
-			deleted.Snapshot = m.StartsFrom()
+		if term.End == move.TermUnread && !flink.IsNothing(term.Left) {
+			deleted.Snapshot = term.Left
 		}
 	}
 	return deleted

@@ -161,13 +161,11 @@ func (sn *session) acked(c feed.Cursor) (retried []string, err error) {
 func (sn *session) rowsToProto(rows []store.FeedRow) []*agentv1.Row {
 	out := make([]*agentv1.Row, 0, len(rows))
 	for _, r := range rows {
-		st, told := sn.srv.cfg.Store.StatusOf(r.ClusterUID, r.UID)
-		ran := st.Status.Run > 0 || st.Before != nil // an agent that has lost the job's record names no run
 		out = append(out, agentv1.Row_builder{
 			Uid: r.UID, Version: agentv1.Version_builder{EpochNumber: r.Version.EpochNumber, Revision: int64(r.Version.Revision)}.Build(),
 			Generation: r.Generation, Term: r.Term, Kind: agentv1.RowKind_ROW_KIND_JOB, Deleted: r.Deleted,
 			DeletePolicy: string(r.Policy), Hash: r.Hash, Body: r.Body, Mac: r.MAC, Schema: r.Schema,
-			Ran: r.MayHaveRun || told && st.Term == r.Term && ran,
+			Ran: sn.srv.cfg.Store.MayHaveRun(r),
 		}.Build())
 	}
 

@@ -114,11 +114,7 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 		}
 		r.Status.Overrides = kept.Status.RunningOverrides()
 	}
-	if r.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost {
-		r.RecordLostAt = r.ReceivedAt
-	} else if r.Term == kept.Term {
-		r.RecordLostAt = kept.RecordLostAt
-	}
+	r.WasForgotten = r.Status.Condition(flink.ConditionStalled).Reason == flink.ReasonRecordLost || r.Term == kept.Term && kept.WasForgotten
 	if w.newest != nil {
 		r.Status.Settled = fallback.Settled(w.newest.Status.Settled, r.Status.Settled)
 		r.Status = r.Status.Inheriting(w.newest.Status)

@@ -253,8 +253,8 @@ type StatusRow struct {
 	Nack       *Nack  // the agent's refusal of the newest order, nil: none
 	// Before is what was known until the agent said that it has no record of the job; nil: it did not say so.
 	Before *LastWords `json:",omitempty"`
-	// RecordLostAt is when the agent last said so in this term. It stays when an edit starts the job. In memory only.
-	RecordLostAt time.Time `json:"-"`
+	// WasForgotten is set if the agent has said so in this term. It stays when an edit starts the job. In memory only.
+	WasForgotten bool `json:"-"`
 	// Forgotten is the history of earlier reports, if this one knows less.
 	Forgotten *flink.History `json:",omitempty"`
 	// Away are the numbers of the decisions that the agent made while the hub had no connection to it. In memory only.

@@ -36,6 +36,7 @@ type World struct {
 	Restore error        // the refusal of a job that a restore holds up
 
 	targetMayRun bool // a failover has told its target to start, and that has not confirmed the later order not to
+	isUnread     bool // a failover has yet to list what the job has saved at its holder
 }
 
 // Reports are what agents last said of jobs.
@@ -52,6 +53,7 @@ func WorldOf(r Clusters, reports Reports, j store.Job) World {
 	own, _ := reports.StatusOf(a.ClusterUID, j.UID)
 	w := World{Job: j, Stage: StageOf(r, j, own), Holder: holder, Heard: newest.Status}
 	w.targetMayRun = w.Stage == AwaitsTarget && holder.UID == j.Move.To && !IsRemoved(holder) && own.Term <= a.Term
+	w.isUnread = w.Stage == AwaitsTarget && HolderHas(r, j, own, move.TermUnread)
 	return w
 }
 
@@ -151,8 +153,8 @@ func (w World) MayRedirect(to Target, isDown bool) error {
 // mayCancel refuses to end a failover that has nowhere to go back to.
 func (w World) mayCancel() error {
 	m := w.Job.Move
-	switch searchesAgain := w.Stage == AwaitsTarget && w.Holder.UID == m.To && !m.LastStartFailed(); {
-	case !m.CanBeCanceled(), searchesAgain:
+	switch {
+	case !m.CanBeCanceled(), w.isUnread:
 		return movingConflict(w.Job)
 	case w.Stage == AwaitsTarget && w.Holder.State == store.ClusterRemoved:
 		return noWayBackConflict(w.Job, w.Holder)

@@ -48,16 +48,21 @@ func StageOf(r Clusters, j store.Job, report store.StatusRow) Stage {
 		return Moving
 	case isRemoved:
 		return HolderRemoved
-	case move.IsFenced(report.Status) && wasTakenOver(j, a, report):
+	case move.IsFenced(report.Status) && viewAtHolder(j, a, report).WasTakenOver():
 		return TakenOver
 	}
 	return Steady
 }
 
-func wasTakenOver(j store.Job, holder flink.Assignment, report store.StatusRow) bool {
-	said := move.Cluster{Report: move.Report{Term: report.Term, Status: report.Status}}
+func viewAtHolder(j store.Job, holder flink.Assignment, report store.StatusRow) move.World {
 	job := move.Job{Job: j.Job, Holder: holder, Move: j.Move, Earlier: j.Moves}
-	return move.World{Job: job, Clusters: map[string]move.Cluster{holder.ClusterUID: said}}.WasTakenOver()
+	return move.World{Job: job, Clusters: map[string]move.Cluster{holder.ClusterUID: {Report: report.Report()}}}
+}
+
+// HolderHas reports whether the job's own cluster has a term of it with some end. report is the last one of that cluster.
+func HolderHas(r Clusters, j store.Job, report store.StatusRow, end move.TermEnd) bool {
+	a, _ := r.Assignment(j.UID)
+	return viewAtHolder(j, a, report).Unread("").Has(a.ClusterUID, end)
 }
 
 // MovesTo reports whether a cluster is the target of a job's move or failover that is under way.
