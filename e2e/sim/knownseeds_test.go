@@ -184,6 +184,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(223318095),
 		// spec.allowNonRestoredState comes after a run has failed without it.
 		drawMix(223318346),
+		// The last good version is stateless and cannot take the state of a failed one. The user rolls back to it.
+		drawMix(1946630280),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -57,7 +57,11 @@ func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion 
 // restored is the spec that runs the program of an earlier version where the job is now.
 func restored(j *flinkv1.Job, versions []*adminv1.JobVersion, to *adminv1.JobVersion) flink.Spec {
 	last := wire.SpecFromProto(to.GetSpec())
-	spec := last.RolledBackFrom(wire.SpecFromProto(j.GetSpec()), to.GetGeneration() == j.GetStatus().GetObservedGeneration())
+	st := j.GetStatus()
+	// A stateless version that has failed in the place of a later one would start again without the state of that one.
+	works := st.GetRestored().GetProven() && st.GetState() != string(flink.Failed)
+	runs := to.GetGeneration() == st.GetObservedGeneration() && (works || last.Stateful())
+	spec := last.RolledBackFrom(wire.SpecFromProto(j.GetSpec()), runs)
 	for _, v := range versions[slices.Index(versions, to)+1:] {
 		next := wire.SpecFromProto(v.GetSpec())
 		moved := next.Cluster != last.Cluster || !next.Placement.Equal(last.Placement)
