@@ -12,7 +12,7 @@ type FeaturesOff string
 // launcherFeatures are the ids in Feature.java.
 var launcherFeatures = []string{
 	"start", "sql", "fence", "sink-check", "source-check", "commit-check", "state-check", "sql-edits",
-	"quick-switch", "quick-restore", "rescale-in-place", "handover", "takeover-guard", "warm-up", "export", "try",
+	"quick-switch", "quick-restore", "rescale-in-place", "rest", "handover", "takeover-guard", "warm-up", "export", "try",
 }
 
 // FeaturesOffOf joins names.

@@ -13,7 +13,9 @@ import (
 // WaitFlink asks the JobManager of the run last seen until ok accepts its answer.
 func (j *Job) WaitFlink(t *testing.T, what string, ok func(FlinkJob) bool) (f FlinkJob) {
 	t.Helper()
+	waker := j.newWaker()
 	Eventually(t, what+" of "+j.Name, func(ctx context.Context) (err error) {
+		waker.wake(ctx)
 		f, err = ReadFlink(ctx, j.env.FlinkClient(j.Spec.Cluster), j.Status)
 		return Unless(ok(f), err, "Flink says %+v", f)
 	})
@@ -38,7 +40,9 @@ func (j *Job) WaitCheckpoint(t *testing.T) FlinkJob {
 func (j *Job) WaitReportedCheckpoint(t *testing.T) {
 	t.Helper()
 	mayHaveBegun := j.Flink(t).Latest + 1
+	waker := j.newWaker()
 	j.Wait(t, "reported with a new checkpoint", func(o Object) bool {
+		waker.wake(t.Context())
 		n, _ := flink.CheckpointID(o.Status.Snapshot.Path)
 		return n > mayHaveBegun
 	})

@@ -36,7 +36,7 @@ func TestSQLKeepsItsTotalsWithAndWithoutADelay(t *testing.T) {
 		"INSERT INTO counts SELECT who, COUNT(*), COUNT(DISTINCT sec) FROM clicks GROUP BY who")
 	j.feed(t, "clicks", "none", "")
 	job.Start(t)
-	j.hasRules(t, "small-buffers", "huge-pages", "full-heap", "bloom-filters", "object-reuse")
+	j.hasRules(t, "small-buffers", "huge-pages", "full-heap", "bloom-filters", "object-reuse", "rest")
 	unbatched := j.step(t)
 
 	job.Spec.Extra += withDelay
@@ -47,7 +47,7 @@ func TestSQLKeepsItsTotalsWithAndWithoutADelay(t *testing.T) {
 		}
 	}
 	job.Upgrade(t)
-	j.hasRules(t, "small-buffers", "huge-pages", "full-heap", "bloom-filters", "object-reuse", "mini-batch")
+	j.hasRules(t, "small-buffers", "huge-pages", "full-heap", "bloom-filters", "object-reuse", "mini-batch", "rest")
 	t.Log(told, env.Run(t, "describe", "job", job.Name))
 	if batched := j.step(t) - unbatched; batched*10 > unbatched {
 		t.Errorf("the job wrote %d updates with the delay, and %d without", batched, unbatched)
@@ -69,7 +69,7 @@ func TestSQLKeepsItsTotalsWithAndWithoutADelay(t *testing.T) {
 	env.Run(t, "move", job.Name, "--to", env.Clusters[1], timeout)
 	job.Spec.Cluster = env.Clusters[1]
 	job.WaitNewRun(t)
-	j.hasRules(t, "small-buffers", "huge-pages", "full-heap", "bloom-filters", "object-reuse", "mini-batch")
+	j.hasRules(t, "small-buffers", "huge-pages", "full-heap", "bloom-filters", "object-reuse", "mini-batch", "rest")
 	j.step(t)
 
 	env.Run(t, "suspend", job.Name, "--wait", timeout)

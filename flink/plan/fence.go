@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/speed"
 )
 
 // Fencing is what is known of the fence in a job's JobManager.
@@ -48,6 +49,9 @@ func (p *facts) fence() flink.Fence {
 	}
 	return f
 }
+
+// mayRest reports whether the job takes no checkpoints while it is quiet.
+func (p *facts) mayRest() bool { return speed.MayRest(p.m.Fencing.Speed) }
 
 // endFenced records that a run's fence has ended its job. That is no failure of the job.
 func (p *ledger) endFenced(c *RunRecord) {

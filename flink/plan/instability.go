@@ -51,6 +51,7 @@ func ofProcess(c flink.Cause) bool { return watch.OfProcess(c) }
 // noteInstability counts the failures of the current run's job, and sees when it has recovered.
 func (p *ledger) noteInstability(c *RunRecord) {
 	look := watch.Look{Seen: p.look(c), IsProven: c.Phase == PhaseProven, HasEnded: c.End != nil, RunningAt: c.RunningAt, Every: c.Progress.Every}
+	look.MayRest = p.mayRest()
 	p.m.Instability = storeInstability(p.m.Instability.watched().After(look, p.now))
 }
 

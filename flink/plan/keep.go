@@ -204,7 +204,7 @@ func tellTooNarrow(p *pass, c *RunRecord) *Plan {
 
 func tellNoCheckpoints(p *pass, c *RunRecord) *Plan {
 	s := p.look(c)
-	trouble := watch.Progress(c.Progress).Overdue(*s.REST.Job, p.now)
+	trouble := watch.Progress(c.Progress).Overdue(*s.REST.Job, p.mayRest(), p.now)
 	if trouble == "" {
 		return nil
 	}

@@ -3,6 +3,7 @@ package speed
 import (
 	"slices"
 	"strings"
+	"time"
 )
 
 // Rule is one answer about a job's speed, in words.
@@ -20,6 +21,15 @@ const (
 	collector    = "collector"
 	bloomFilters = "bloom-filters"
 )
+
+// rest is the launcher's answer for a job whose checkpoints may rest.
+const rest = "rest"
+
+// LongestRest is how long the checkpoints of a quiet job rest at most.
+const LongestRest = 5 * time.Minute
+
+// MayRest reports whether the checkpoints of a run may rest. Spaces separate the names of its rules.
+func MayRest(names string) bool { return slices.Contains(strings.Fields(names), rest) }
 
 const nothing = "nothing"
 
@@ -46,6 +56,11 @@ var rules = []Rule{
 	{"no-mini-batch:finished", nothing, "A source has finished, and Flink cannot add an operator to it."},
 	{"no-mini-batch:in-flight", nothing, "The run began with the rows in flight of an unaligned checkpoint, which fit no other operators. Restart the job."},
 	{"no-mini-batch:replay", nothing, "In batches, a replay of changing rows could leave deleted keys in a table. Restart the job after it has caught up."},
+	{rest, "a later checkpoint", "While no row flows, checkpoints rest for up to 5 minutes. A row is committed as soon as without a rest."},
+	{"no-rest:source", nothing, "A source of the job may need checkpoints while it reads nothing, as change capture does."},
+	{"no-rest:sink", nothing, "A sink or a function of the job may need checkpoints while it gets no row."},
+	{"no-rest:given", nothing, "The job or its cluster sets execution.checkpointing.interval-during-backlog."},
+	{"no-rest:build", nothing, "This build of Flink lacks something that a rest needs."},
 }
 
 // Explain finds a rule by its name. That of a later release has no words.

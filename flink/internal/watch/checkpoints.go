@@ -8,6 +8,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
 	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
+	"github.com/waterwheel-io/waterwheel/flink/speed"
 )
 
 const (
@@ -73,8 +74,11 @@ func (g *Progress) Note(j *flink.JobObserved, configuration map[string]string, i
 
 // Overdue says since when a job that runs has completed no checkpoint although several were due; empty: all is well, or
 // it was restored just now.
-func (g Progress) Overdue(j flink.JobObserved, now time.Time) string {
+func (g Progress) Overdue(j flink.JobObserved, mayRest bool, now time.Time) string {
 	due := missed * g.Every
+	if mayRest && j.CheckpointFailure == "" {
+		due += speed.LongestRest
+	}
 	if g.Every <= 0 || g.RunsSince.IsZero() || now.Sub(g.Began) <= due || g.Ran+now.Sub(g.RunsSince) <= due+g.Timeout {
 		return ""
 	}

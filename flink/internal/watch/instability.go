@@ -46,6 +46,7 @@ type Look struct {
 	HasEnded  bool          // its end is recorded
 	RunningAt time.Time     // when all its tasks were first seen to run
 	Every     time.Duration // see Progress
+	MayRest   bool          // its checkpoints
 }
 
 // After is f after a look. It counts the failures of the job, and sees when the job has recovered.
@@ -68,7 +69,7 @@ func (f Instability) After(look Look, now time.Time) Instability {
 	switch {
 	case f.Count == 0:
 	case runs:
-		f = f.up(*j, look.Every, now)
+		f = f.up(*j, look, now)
 	case j != nil || look.HasEnded || !look.IsProven: // a JobManager that is silent says nothing about its tasks
 		f = f.down(now)
 		f.Stalled = f.Stalled || f.Lasts() && now.Sub(f.Since) > StalledAfter && (f.Proof() > 0 || now.Sub(f.Last) > StalledAfter)
@@ -142,13 +143,14 @@ func (f Instability) Proof() time.Duration {
 	return min(max(uptime*3/2, steadyAfter), relatedFor)
 }
 
-// up is f while all tasks run. every is the interval of checkpoints: a job that takes them often has to complete one.
-func (f Instability) up(j flink.JobObserved, every time.Duration, now time.Time) Instability {
+// up is f while all tasks run. A job that takes checkpoints often has to complete one. They can rest before the agent first looks.
+func (f Instability) up(j flink.JobObserved, look Look, now time.Time) Instability {
 	if f.Up.IsZero() {
 		f.Up, f.Saved = now, j.Completed
 	}
 	ran, proof := now.Sub(f.Up), f.Proof()
-	saved := j.Completed != f.Saved && j.Completed > 0 || every <= 0 || every > StalledAfter
+	savedBeforeRest := look.MayRest && j.Completed > 0 && j.Latest.CompletedAt.After(f.Reported) && j.CheckpointFailure == ""
+	saved := j.Completed != f.Saved && j.Completed > 0 || savedBeforeRest || look.Every <= 0 || look.Every > StalledAfter
 	switch {
 	case f.Steady && (ran > relatedFor || OfProcess(f.Cause) && ran > lossCountsFor):
 		return Instability{Reported: f.Reported}

@@ -35,12 +35,14 @@ class ConnectorTableTest {
             List.of("Can it [seek](jobs/seek.md)?", "openForSeek"),
             List.of("Where does its input end?", "askEnd"),
             List.of("At which record did it fail?", "watchRecords"),
+            List.of("Can its checkpoints [rest](jobs/cost.md#checkpoints-rest)?", "canRest"),
             List.of("Can `try` read it?", "makeHarmless", "hasHarmlessCatalog"));
 
     private static final List<List<String>> OF_SINKS = List.of(
             List.of("Where does a sink commit?", "identifyOutput"),
             List.of("What does it use alone?", "findTransactions"),
             List.of("What does a failover repeat?", "judgeFailover"),
+            List.of("Can its checkpoints rest?", "nameOpenWork"),
             List.of("Does a failure prove its row?", "provesRow"),
             List.of("What stays after a start from an older or empty state?", "judgeOlderStart"));
 

@@ -51,7 +51,14 @@ public enum Feature {
             "files/Restore"),
     QUICK_RESTORE("quick-restore", "files/Placement", "files/LateCompaction"),
     RESCALE("rescale-in-place", "CheckRescale", "guard/OperatorCode"),
-    HANDOVER("handover", "departure/Departures", "departure/Endpoints", "departure/Leader", "departure/RunConfigMaps"),
+    REST("rest", "rest/Rest", "rest/RowCount"),
+    HANDOVER(
+            "handover",
+            "cluster/Actors",
+            "departure/Departures",
+            "departure/Endpoints",
+            "departure/Leader",
+            "departure/RunConfigMaps"),
     TAKEOVER("takeover-guard", "session/ApplicationResults"),
     WARM_UP("warm-up", "WarmUp", "warmup/NeededCode", "warmup/PreparedClassLoader", "connectors/kafka/KafkaClients"),
     EXPORT(

@@ -3,6 +3,7 @@ package dev.waterwheel.internals;
 import static dev.waterwheel.internals.Feature.FENCE;
 import static dev.waterwheel.internals.Feature.HANDOVER;
 import static dev.waterwheel.internals.Feature.QUICK_RESTORE;
+import static dev.waterwheel.internals.Feature.REST;
 import static dev.waterwheel.internals.Feature.START;
 import static dev.waterwheel.internals.Feature.SWITCH;
 import static dev.waterwheel.internals.Feature.TAKEOVER;
@@ -142,6 +143,18 @@ public final class FlinkMembers {
     public static final DeclaredMethod COORDINATOR_HANDLER =
             EXECUTING.method("getOperatorCoordinatorHandler()", HANDOVER);
     public static final DeclaredMethod FAILURES = EXECUTING.method("getFailures()", HANDOVER);
+
+    // The rest of checkpoints.
+    private static final Owners COORDINATOR = flink(RUNTIME + "checkpoint.CheckpointCoordinator");
+    public static final DeclaredField COORDINATOR_LOCK = COORDINATOR.field("lock", REST);
+    public static final DeclaredField COORDINATOR_CLOCK = COORDINATOR.field("clock", REST);
+    public static final DeclaredMethod RESCHEDULE_TRIGGER = COORDINATOR.method("rescheduleTrigger(long, long)", REST);
+    public static final DeclaredField METRIC_REGISTRY = ENTRYPOINT.field("metricRegistry", REST);
+    public static final DeclaredMethod REQUEST_METRIC_SERVICES = flink(
+                    RUNTIME + "resourcemanager.ResourceManagerGateway")
+            .method("requestTaskManagerMetricQueryServiceAddresses(Duration)", REST);
+    public static final DeclaredMethod QUERY_METRICS =
+            flink(RUNTIME + "webmonitor.retriever.MetricQueryServiceGateway").method("queryMetrics(Duration)", REST);
 
     // The warm-up.
     private static final Owners DISPATCHER = flink(RUNTIME + "dispatcher.Dispatcher");

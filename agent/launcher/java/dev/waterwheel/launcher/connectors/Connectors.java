@@ -65,6 +65,12 @@ public final class Connectors {
         return ask(parts, part -> ask(SOURCES, one -> question.apply(one, part)));
     }
 
+    /** See {@link SourceConnector#canRest}. */
+    public static boolean canRest(StreamNode source) {
+        return askAboutParts(source, (one, part) -> Optional.of(part).filter(one::canRest))
+                .isPresent();
+    }
+
     /** Takes the state of a {@link MovableSource}, or null. See {@link SourceConnector#readPositions}. */
     public static Map<String, Long> readPositions(OperatorState state) throws IOException {
         return ask(SOURCES, connector -> connector.readPositions(state)).orElse(Map.of());

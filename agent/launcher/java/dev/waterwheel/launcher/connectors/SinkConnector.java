@@ -34,6 +34,14 @@ public interface SinkConnector extends Connector {
         return Optional.empty();
     }
 
+    /**
+     * Can it do without checkpoints while it gets no row? Takes its writer. The answer names the states of that operator which have
+     * an entry for as long as it cannot, such as those of open files.
+     */
+    default Optional<List<String>> nameOpenWork(StreamNode writer) {
+        return Optional.empty();
+    }
+
     /** Does it commit rightly after a start from an older state? The connector wraps its committers in the graph for that. */
     default void guardCommits(StreamGraph graph, Configuration config, String checkpoints, ClassLoader classes) {}
 

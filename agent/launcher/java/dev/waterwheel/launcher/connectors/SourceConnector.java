@@ -59,6 +59,11 @@ public interface SourceConnector extends Connector {
         return false;
     }
 
+    /** Can it do without checkpoints while it reads nothing? Takes the same objects as {@link #watchPosition}. */
+    default boolean canRest(Object part) {
+        return false;
+    }
+
     /** Can a seek move it? Takes the same objects as {@link #watchPosition}. */
     default Optional<MovableSource> openForSeek(Object part) {
         return Optional.empty();

@@ -1,7 +1,5 @@
 package dev.waterwheel.launcher.departure;
 
-import static dev.waterwheel.internals.FlinkMembers.ACTORS;
-import static dev.waterwheel.internals.FlinkMembers.ACTORS_LOCK;
 import static dev.waterwheel.internals.FlinkMembers.CHECKPOINT_OF_TYPE;
 import static dev.waterwheel.internals.FlinkMembers.COORDINATOR_HANDLER;
 import static dev.waterwheel.internals.FlinkMembers.EXECUTING_GRAPH;
@@ -13,15 +11,14 @@ import static dev.waterwheel.internals.FlinkMembers.RUN_IN_MAIN_THREAD;
 import static dev.waterwheel.internals.FlinkMembers.SCHEDULER;
 import static dev.waterwheel.internals.FlinkMembers.SCHEDULER_STATE;
 
+import dev.waterwheel.launcher.cluster.Actors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.apache.flink.core.execution.CheckpointType;
 import org.apache.flink.runtime.executiongraph.ExecutionGraph;
 import org.apache.flink.runtime.executiongraph.ExecutionVertex;
@@ -41,38 +38,25 @@ final class Endpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
     private static final Duration ANSWERS_WITHIN = Duration.ofSeconds(2);
 
-    /** The service's endpoints by their actors, and the lock that guards them. */
-    private final Map<?, ?> actors;
-
-    private final Object lock;
+    private final Actors actors;
 
     Endpoints(RpcService service) {
-        actors = ACTORS.get(service);
-        lock = ACTORS_LOCK.get(service);
-    }
-
-    private <T> List<T> running(Class<T> type) {
-        synchronized (lock) {
-            return actors.values().stream()
-                    .filter(type::isInstance)
-                    .map(type::cast)
-                    .collect(Collectors.toList());
-        }
+        actors = new Actors(service);
     }
 
     boolean leads() {
-        return !running(ResourceManager.class).isEmpty();
+        return !actors.list(ResourceManager.class).isEmpty();
     }
 
     boolean hasJobs() {
-        return !running(JobMaster.class).isEmpty();
+        return !actors.list(JobMaster.class).isEmpty();
     }
 
     /** Whether the TaskManagers that stay have a free slot for each one that is used on those that leave. */
     boolean hasSlotsWithout(Set<String> leaving) {
         int spare = 0;
         try {
-            for (ResourceManager<?> manager : running(ResourceManager.class)) {
+            for (ResourceManager<?> manager : actors.list(ResourceManager.class)) {
                 ResourceManagerGateway gateway = manager.getSelfGateway(ResourceManagerGateway.class);
                 CompletableFuture<Collection<TaskManagerInfo>> all =
                         REQUEST_TASK_MANAGERS.call(gateway, ANSWERS_WITHIN);
@@ -91,7 +75,7 @@ final class Endpoints {
     /** Completes when each job has taken a checkpoint, or has failed to. */
     CompletableFuture<Void> checkpoint(Duration limit) {
         List<CompletableFuture<?>> taken = new ArrayList<>();
-        for (JobMaster job : running(JobMaster.class)) {
+        for (JobMaster job : actors.list(JobMaster.class)) {
             taken.add(checkpoint(job, limit).exceptionally(e -> {
                 LOG.info("No checkpoint was taken for the leaving pods: {}", e.toString());
                 return null;
@@ -106,7 +90,7 @@ final class Endpoints {
      */
     CompletableFuture<Void> restartTasks(Set<String> taskManagers, Duration pause) {
         List<CompletableFuture<?>> begun = new ArrayList<>();
-        for (JobMaster job : running(JobMaster.class)) {
+        for (JobMaster job : actors.list(JobMaster.class)) {
             CompletableFuture<Void> done = new CompletableFuture<>();
             Runnable restart = () -> {
                 try {

@@ -90,6 +90,9 @@ public final class FenceSetup {
             setup.reprocessing = Reprocessing.harmIn(graph);
             setup.speed =
                     config.getString("waterwheel.speed", "") + " " + config.getString("waterwheel.speed.of-plan", "");
+            if (setup.fits()) { // only the gates tell a rest of the job's checkpoints
+                setup.speed += " " + config.getString("waterwheel.speed.of-rest", "");
+            }
             setup.layout = StateOptions.of(graph, given).layout();
             if (setup.readFiles(graph, config)) {
                 Backend.attach(graph.getJobConfiguration(), config, directory);

@@ -23,12 +23,14 @@ public final class Progress {
     private String tasks = STARTING;
     private long tasksSince;
     private long checkpointAt;
+    private long restedUntil;
 
     Progress(long checkpointMillis, LongSupplier clockMillis) {
         this.checkpointMillis = checkpointMillis;
         this.clockMillis = clockMillis;
         tasksSince = clockMillis.getAsLong();
         checkpointAt = tasksSince;
+        restedUntil = tasksSince;
     }
 
     void sawJob(AccessExecutionGraph job) {
@@ -70,6 +72,11 @@ public final class Progress {
         checkpointAt = clockMillis.getAsLong();
     }
 
+    /** No checkpoint was due until now, so a witness counts the missing ones from here. */
+    public synchronized void sawRest() {
+        restedUntil = clockMillis.getAsLong();
+    }
+
     /** An outage of the storage can end TaskManagers in any cluster, so the wait for new ones counts from its end. */
     synchronized void sawStorageError() {
         tasksSince = clockMillis.getAsLong();
@@ -85,6 +92,6 @@ public final class Progress {
                 "sinceCheckpoint",
                 now - checkpointAt,
                 "checkpointEvery",
-                checkpointMillis);
+                checkpointMillis + Math.max(0, restedUntil - checkpointAt));
     }
 }

@@ -5,6 +5,7 @@ import static dev.waterwheel.internals.FlinkMembers.CLUSTER_COMPONENT;
 import static dev.waterwheel.internals.FlinkMembers.JOB_CONFIGURATION;
 import static dev.waterwheel.internals.FlinkMembers.JOB_ID;
 import static dev.waterwheel.internals.FlinkMembers.LEADING_RESOURCE_MANAGER;
+import static dev.waterwheel.internals.FlinkMembers.METRIC_REGISTRY;
 import static dev.waterwheel.internals.FlinkMembers.PUT_GRAPH;
 import static dev.waterwheel.internals.FlinkMembers.RECOVER_GRAPH;
 import static dev.waterwheel.internals.FlinkMembers.REQUEST_JOB;
@@ -16,6 +17,7 @@ import static dev.waterwheel.launcher.cluster.Proxies.wrap;
 import dev.waterwheel.internals.DeclaredMethod;
 import dev.waterwheel.internals.Feature;
 import dev.waterwheel.internals.Fit;
+import dev.waterwheel.launcher.cluster.Actors;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.cluster.JobIds;
 import dev.waterwheel.launcher.cluster.Outline;
@@ -27,12 +29,14 @@ import dev.waterwheel.launcher.fence.Heartbeat;
 import dev.waterwheel.launcher.fence.LeaseGate;
 import dev.waterwheel.launcher.files.JobCheckpoints;
 import dev.waterwheel.launcher.files.Placement;
+import dev.waterwheel.launcher.rest.Rest;
 import dev.waterwheel.launcher.storage.FirstLogin;
 import dev.waterwheel.launcher.submit.Program;
 import dev.waterwheel.launcher.warmup.AddedTaskManagers;
 import dev.waterwheel.launcher.warmup.StandbyWarmUp;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
@@ -133,6 +137,9 @@ public final class FencedSession extends StandaloneSessionClusterEntrypoint {
             SavepointRestoreSettings start = RESTORE_SETTINGS.call(graph);
             Outline.register(job, config);
             JobCheckpoints.register(job, config);
+            if (Fit.has(Feature.REST)) {
+                Rest.register(job, config);
+            }
             if (Outline.of(job) != null) {
                 AddedTaskManagers.noteJob(job, graph);
             }
@@ -206,6 +213,7 @@ public final class FencedSession extends StandaloneSessionClusterEntrypoint {
     private Object store(Fence fence, JobID job, Object store) {
         Heartbeat heartbeat =
                 new Heartbeat(fence, () -> askDispatcher(CANCEL_JOB, job), () -> askDispatcher(REQUEST_JOB, job));
+        Optional<Rest> rest = startRest(job, heartbeat);
         return wrap(CompletedCheckpointStore.class, store, (method, args, flink) -> {
             switch (method.getName()) {
                 case "addCheckpointAndSubsumeOldestOne":
@@ -214,6 +222,7 @@ public final class FencedSession extends StandaloneSessionClusterEntrypoint {
                         Object subsumed = flink.call();
                         fence.afterCommit((CompletedCheckpoint) args[0]);
                         heartbeat.progress.sawCheckpoint();
+                        rest.ifPresent(watch -> watch.sawCheckpoint((CompletedCheckpoint) args[0]));
                         return subsumed;
                     } catch (Exception e) {
                         // After any other exception Flink deletes the checkpoint, which a later term may have chosen.
@@ -226,11 +235,20 @@ public final class FencedSession extends StandaloneSessionClusterEntrypoint {
                     }
                     return latest;
                 case "shutdown":
+                    rest.ifPresent(Rest::end);
                     return heartbeat.end((JobStatus) args[0]) ? flink.call() : null;
                 default:
                     return flink.call();
             }
         });
+    }
+
+    private Optional<Rest> startRest(JobID job, Heartbeat heartbeat) {
+        if (!Fit.has(Feature.REST) || !Fit.has(Feature.HANDOVER)) {
+            return Optional.empty();
+        }
+        Actors actors = new Actors(RPC_SERVICE.get(this));
+        return Rest.start(job, actors, METRIC_REGISTRY.get(this), heartbeat.progress::sawRest);
     }
 
     /** Flink also asks from its scheduler's main thread, which must not wait for the storage. */

@@ -16,6 +16,7 @@ import dev.waterwheel.launcher.connectors.Uncorrected;
 import dev.waterwheel.launcher.fence.FenceSetup;
 import dev.waterwheel.launcher.fence.NextJob;
 import dev.waterwheel.launcher.guard.KeyGroups;
+import dev.waterwheel.launcher.rest.RestSetup;
 import dev.waterwheel.launcher.state.OptionsFile;
 import dev.waterwheel.launcher.state.StateOptions;
 import dev.waterwheel.launcher.stop.CompareOptions;
@@ -49,6 +50,8 @@ public enum Step {
     SEEK(Step::startSeek, Step::checkSeek),
     /** Refuses a snapshot whose format the job cannot read, and records the job's own. */
     FORMAT(Step::admitFormat, job -> CompareOptions.noteChecked(job.checkpoints, job.stateOptions())),
+    /** Decides whether checkpoints may rest. The fence reports the answer. */
+    REST(job -> RestSetup.attach(job.graph, job.config), job -> {}),
     /** Judges the sinks, and gives the job its fence and its state backend. */
     FENCE(job -> FenceSetup.attach(job.graph, job.config, job.checkpoints, job.classes), Step::checkFence),
     WARM_UP(Step::planFirstCheckpoints, job -> Preparation.noteChecked(job.graph)),

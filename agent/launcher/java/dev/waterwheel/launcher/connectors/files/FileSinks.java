@@ -37,7 +37,7 @@ final class FileSinks {
 
     private static final String END_OF_INPUT = "CommitsAtEnd";
 
-    private static final String FILE_SINK = "org.apache.flink.connector.file.sink.FileSink";
+    static final String FILE_SINK = "org.apache.flink.connector.file.sink.FileSink";
     private static final String TABLE = "org.apache.flink.connector.file.table.";
     private static final String TABLE_POLICY = TABLE + "FileSystemTableSink$TableRollingPolicy";
     private static final String PARTITION_COMMITTER = TABLE + "stream.PartitionCommitter";

@@ -55,6 +55,21 @@ public final class FilesConnector implements SourceConnector, SinkConnector {
         return Connectors.isOf(source, "org.apache.flink.connector.file.src." + SOURCE);
     }
 
+    @Override
+    public boolean canRest(Object part) {
+        return Connectors.isCalled(part, SOURCE);
+    }
+
+    /** A bucket has an entry until its last file is closed and committed. */
+    @Override
+    public Optional<List<String>> nameOpenWork(StreamNode writer) {
+        if (isPartOfTable(Sinks.codeOf(writer))) {
+            return Optional.of(List.of("bucket-states"));
+        }
+        boolean isFileSink = Connectors.isOf(Sinks.codeOf(writer), FileSinks.FILE_SINK);
+        return isFileSink ? Optional.of(List.of("writer_raw_states")) : Optional.empty();
+    }
+
     /** The state of the other file sinks has the whole path of each file. */
     @Override
     public Optional<Sinks.Output> identifyOutput(StreamGraph graph, StreamNode node) {

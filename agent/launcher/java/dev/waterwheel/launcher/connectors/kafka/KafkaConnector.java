@@ -90,6 +90,18 @@ public final class KafkaConnector implements SourceConnector, SinkConnector {
     }
 
     @Override
+    public boolean canRest(Object part) {
+        return Connectors.isCalled(part, SOURCE);
+    }
+
+    /** The timeout of a transaction begins with its first row. */
+    @Override
+    public Optional<List<String>> nameOpenWork(StreamNode writer) {
+        boolean isOwn = Connectors.isOf(Sinks.codeOf(writer), PACKAGE + "sink.KafkaSink");
+        return isOwn ? Optional.of(List.of()) : Optional.empty();
+    }
+
+    @Override
     public Optional<MovableSource> openForSeek(Object part) {
         return isSource(part) ? Optional.of(new TopicSeek(part)) : Optional.empty();
     }

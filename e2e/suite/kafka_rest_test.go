@@ -1,0 +1,107 @@
+//go:build e2e && !kind
+
+package suite
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/waterwheel-io/waterwheel/e2e/framework"
+	"github.com/waterwheel-io/waterwheel/e2e/framework/kafka"
+)
+
+const restInterval = 3 * time.Second
+
+// quietJob copies rows between two topics, exactly once. It gets a row only when a test sends one.
+type quietJob struct {
+	*framework.Job
+
+	env    *framework.Env
+	broker *kafka.Broker
+	out    *kafka.Consumer
+	sent   int64
+}
+
+func newQuietJob(t *testing.T) *quietJob {
+	t.Helper()
+	env := setup(t)
+	b := startKafka(t, env, kafka.Options{Topics: []string{"in", "out", "sessions"}, TransactionVersion: 2})
+	j := &quietJob{Job: b.NewJob(t, env, "in", "out"), env: env, broker: b, out: b.Consume(t, "out")}
+	j.Spec.Sizing = strings.Replace(j.Spec.Sizing, "interval: 2s", "interval: "+restInterval.String(), 1)
+	return j
+}
+
+// copiesARow returns long before the longest rest would end.
+func (j *quietJob) copiesARow(t *testing.T) {
+	t.Helper()
+	j.broker.Send(t, "in", fmt.Sprintf(`{"n": %d, "k": 0}`, j.sent))
+	j.sent++
+	framework.Eventually(t, fmt.Sprint("row ", j.sent), func(context.Context) error {
+		return framework.Unless(int64(len(j.out.Rows())) >= j.sent, nil, "the consumer has %d", len(j.out.Rows()))
+	})
+	if rows := j.out.Rows(); int64(len(rows)) != j.sent || rows[j.sent-1].N != j.sent-1 || rows[j.sent-1].Count != j.sent {
+		t.Fatalf("want %d rows that count up, got %+v", j.sent, rows)
+	}
+}
+
+func TestKafkaCheckpointsRestUntilSomethingHappens(t *testing.T) {
+	j := newQuietJob(t)
+	j.Spec.Extra += "  flinkConfiguration: {execution.checkpointing.timeout: 10s}\n" // the agent would soon miss a checkpoint
+	j.Start(t)
+	j.copiesARow(t)
+	before := j.WaitRest(t, restInterval)
+	framework.Pause(t, 15*time.Second)
+	if j.Refresh(t); j.Flink(t).Latest != before.Latest || j.Status.Situation != "InSync" {
+		t.Fatalf("the job does not rest in peace: %+v, %s", j.Flink(t), j.Status.Message)
+	}
+	if described := j.env.Run(t, "describe", "job", j.Name); !strings.Contains(described, "checkpoints rest for up to 5 minutes") {
+		t.Errorf("describe does not tell of the rest:\n%s", described)
+	}
+	j.copiesARow(t)
+
+	before = j.WaitRest(t, restInterval)
+	j.Kill(t, framework.TaskManager, 1)
+	j.WaitRecovered(t, before)
+	j.copiesARow(t)
+
+	j.WaitRest(t, restInterval)
+	j.Spec.Extra += "  optimize: never\n"
+	j.Upgrade(t)
+	j.copiesARow(t)
+	if _, rules, err := j.Speed(t.Context()); len(rules) > 0 || err != nil {
+		t.Fatalf("with optimize: never, the job has the rules %v: %v", rules, err)
+	}
+	from := j.Flink(t).Checkpoints
+	j.WaitFlink(t, "checkpoints without a row", func(f framework.FlinkJob) bool { return f.Checkpoints > from+10 })
+}
+
+func TestKafkaWhatEndsByTheClockIsCommittedInARest(t *testing.T) {
+	j := newQuietJob(t)
+	sessions := j.broker.Consume(t, "sessions")
+	tables := j.broker.Tables(j.Name+"-sessions", "in", "sessions")
+	_, sink, _ := strings.Cut(tables, "CREATE TABLE dst")
+	j.Spec.SQL += "\nCREATE TABLE sessions" + sink + `CREATE TABLE closed (n BIGINT) WITH (
+  'connector' = 'filesystem', 'path' = '` + j.Output + `/closed', 'format' = 'csv',
+  'sink.rolling-policy.rollover-interval' = '25s', 'sink.rolling-policy.check-interval' = '1s');
+CREATE VIEW ended AS SELECT MAX(n) AS n, COUNT(*) AS c FROM src GROUP BY k, SESSION(t, INTERVAL '45' SECOND);
+INSERT INTO sessions SELECT n, c FROM ended;
+INSERT INTO closed SELECT n FROM ended;`
+	j.Start(t)
+	j.copiesARow(t)
+	j.WaitRest(t, restInterval)
+	if rows := sessions.Rows(); len(rows) > 0 {
+		t.Fatalf("the window has closed before the rest, so this proves nothing: %+v", rows)
+	}
+	framework.Eventually(t, "the window's row", func(context.Context) error {
+		return framework.Unless(len(sessions.Rows()) == 1, nil, "the consumer has %+v", sessions.Rows())
+	})
+	framework.Eventually(t, "the file that rolls by time", func(context.Context) error {
+		files, err := filepath.Glob(filepath.Join(j.env.Path(t, j.Output), "closed", "part-*"))
+		return framework.Unless(len(files) == 1, err, "the table has %v", files)
+	})
+	j.WaitRest(t, restInterval)
+}
