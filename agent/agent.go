@@ -96,10 +96,11 @@ type place struct {
 	enrol      enrol.Config // where its identity and its token are
 	stateRoot  func(tenant string) string
 	sealingKey func(context.Context) (seal.Key, error)
-	allows     func(tenant string, s flink.Spec) error // by jobs.allow; nil: there is no such list here
-	hold       func(uid string) *flink.Hold            // nil: nobody can hold anything here
-	shown      func(uid string, st flink.Status)       // nil: nobody looks
-	tasks      func(wake func(uid string)) []run.Task  // nil: none
+	allows     func(tenant string, s flink.Spec) error        // by jobs.allow; nil: there is no such list here
+	hold       func(uid string) *flink.Hold                   // nil: nobody can hold anything here
+	shown      func(uid string, st flink.Status)              // nil: nobody looks
+	tasks      func(wake func(uid string)) []run.Task         // nil: none
+	reserve    func(context.Context, string, flink.Run) error // see reconcile.Config
 }
 
 // New opens the agent's records and builds its parts. It touches no network but its own listeners, and in a cluster the
@@ -277,6 +278,9 @@ func (a *Agent) wire(p place) error {
 		}
 		return a.figures.Loads(uid)
 	})
+	if a.figures != nil {
+		decides.Figures = a.figures.Newest
+	}
 	hold := a.holds(p.hold)
 	telemetry.ExpiryGauge(deps.registry, func() time.Time { return a.enrol.Status().NotAfter })
 	var keeper reconcile.Keeper
@@ -310,6 +314,7 @@ func (a *Agent) wire(p place) error {
 		Act:     rehearsed.purging(a.maskedOutcomes(actor.Do)),
 		Held:    func(uid string) bool { return hold(uid) != nil },
 		Collect: deps.Runtime.Collect,
+		Reserve: p.reserve,
 		Report:  rehearsed.reporting(a.report),
 		Failed:  a.reportFailures, WithFindings: withFindings, WindowOpens: a.cfg.Jobs.window().Opens,
 		Show: p.shown, Left: left, StateRoot: p.stateRoot, Keeper: keeper, Tune: decides.Next, Metrics: metrics, Logger: a.log,

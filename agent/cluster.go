@@ -97,6 +97,7 @@ func (a *Agent) cluster(ctx context.Context, cfg Config, deps Deps) (place, erro
 	return place{
 		deps: deps, records: kept.Store, recordRows: kept.RecordRows, close: kept.Close, sealingKey: rt.SealingKey,
 		enrol:     member,
+		reserve:   rt.Reserve,
 		stateRoot: func(tenant string) string { return tenants[tenant].StateRoot },
 		allows:    func(tenant string, s flink.Spec) error { return tenants[tenant].CheckJob(s) },
 		hold:      kept.Holds, shown: kept.PutStatus,

@@ -52,6 +52,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, FieldTaskManagerDisk, before.TaskManager.Disk, after.TaskManager.Disk)
 	add(&d, "spec.taskManager.slots", before.TaskManager.Slots, after.TaskManager.Slots)
 	add(&d, "spec.standby", before.Standby, after.Standby)
+	add(&d, "spec.minCpu", before.MinCPU, after.MinCPU)
 	add(&d, "spec.optimize", before.Optimize, after.Optimize)
 	add(&d, "spec.maxDelay", before.MaxDelay, after.MaxDelay)
 	add(&d, "spec.shareWith", before.ShareWith, after.ShareWith)

@@ -59,6 +59,7 @@ func (f Fallback) WithSpecs(change func(Spec) Spec) Fallback {
 func (s Spec) At(now Spec) Spec {
 	s.Cluster, s.Placement, s.Priority, s.State = now.Cluster, now.Placement, now.Priority, now.State
 	s.Failover = now.Failover
+	s.MinCPU = now.MinCPU
 	if now.Check == CheckNever { // an earlier main() may have the same effects
 		s.Check = CheckNever
 	}

@@ -19,6 +19,7 @@ type Figures struct {
 	NewRestarts     int32   // only in the history that the hub keeps: restarts during this span, with new runs
 	WatermarkDelay  float64 // seconds by which the lowest watermark is behind the clock
 	LateRows        float64 // that are dropped, per second
+	UsedCores       float64 // by its own JobManager and TaskManagers; 0: not known. Each leaves it out
 }
 
 // Unmeasured are figures of which nothing is known.

@@ -43,6 +43,7 @@ func (v VertexLoad) LagAtLeast() bool { return v.Source && v.Partitions > 0 && v
 type Counted struct {
 	At       time.Time
 	Vertices []VertexCounted
+	CPUTime  time.Duration `json:",omitzero"` // that its JobManager and TaskManagers have used; 0: not known
 }
 
 // VertexCounted is what one vertex has done. A negative number is not known.

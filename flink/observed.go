@@ -12,6 +12,8 @@ type Observed struct {
 	Room  Room
 	Hold  *Hold // nil: none
 	Turn  Turn
+	// OthersStartFirst is set if the job has to wait before it begins a run. See Room.Starts.
+	OthersStartFirst bool `json:",omitzero"`
 	// WindowOpens is when the cluster's owner next allows what can wait; zero: now.
 	WindowOpens time.Time `json:",omitzero"`
 	// Policy is that of the cluster's owner for the job's tenant; nil: everything is allowed.
@@ -54,6 +56,9 @@ type Room struct {
 	Place       string // where runs of this job are made: the namespace of its tenant; empty: a host, which has one place alone
 	Gives       string // short fingerprint of what a run that is made now gets from this place: images, state root, settings; empty: not known
 
+	// Starts is how many runs the place can bring up at once; 0: any number.
+	Starts int `json:",omitzero"`
+
 	Pods  PodRoom
 	Disks Disks `json:",omitzero"`
 
@@ -93,6 +98,8 @@ type RunObserved struct {
 	Shared       *Sharing  // how its Flink is shared; nil: it has one to itself
 	Archive      string    // directory in which Flink writes how its job ended, before it deletes anything of the job; empty: none that can be read
 	REST         REST
+
+	Reservation Reservation `json:",omitzero"`
 
 	Eviction  *Eviction // nil: none of its pods is evicted
 	Departure Departure

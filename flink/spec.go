@@ -119,6 +119,8 @@ type Spec struct {
 	Optimize string `json:",omitzero"`
 	// MaxDelay is how late a result of SQL may be; see Delay.
 	MaxDelay string `json:",omitzero"`
+	// MinCPU is what each process keeps reserved while the job is quiet; empty: all of its CPU. See MinCPUAnnotation.
+	MinCPU string `json:",omitzero"`
 	// Slots is how many task slots the job needs, as an agent learned from a run of it; 0: as many as Parallelism. It is set by
 	// agents for the runs that they start: no manifest and no message has it, and specs that differ in it alone are equal.
 	Slots int32 `json:",omitzero"`
@@ -256,11 +258,13 @@ type Order struct {
 // OrderFor writes the order for the holder of a.
 func OrderFor(j Job, a Assignment) Order {
 	j.Spec.Placement, j.Spec.Priority, j.Spec.Failover = Placement{}, 0, Failover{}
+	j.Spec.MinCPU = ""
 	j.Requests = slices.Clone(j.Requests)
 	for i, r := range j.Requests {
 		if r.Spec != nil {
 			j.Requests[i].Spec = new(*r.Spec)
 			j.Requests[i].Spec.Failover = Failover{}
+			j.Requests[i].Spec.MinCPU = ""
 		}
 	}
 	return Order{
@@ -281,6 +285,7 @@ func SpecEqual(a, b Spec) bool {
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&
 		a.TaskManager == b.TaskManager && a.ShareWith == b.ShareWith && a.StartFrom == b.StartFrom && a.AllowNonRestoredState == b.AllowNonRestoredState &&
 		a.StateChange == b.StateChange && a.Rescale == b.Rescale && a.Standby == b.Standby && a.Optimize == b.Optimize && a.MaxDelay == b.MaxDelay &&
+		a.MinCPU == b.MinCPU &&
 		a.AllowMajorUpgrade == b.AllowMajorUpgrade && a.Rollback == b.Rollback && a.Check == b.Check && a.Settle == b.Settle && a.Snapshots == b.Snapshots &&
 		a.Priority == b.Priority && a.Failover == b.Failover && a.Autoscale == b.Autoscale && a.Healing.Equal(b.Healing) && a.Placement.Equal(b.Placement) && maps.Equal(a.FlinkConfiguration, b.FlinkConfiguration) && surroundingsEqual(a, b)
 }
@@ -300,6 +305,7 @@ func sameRun(a, b Spec, equal func(a, b Spec) bool) bool {
 		s.AllowMajorUpgrade, s.Rollback, s.Check, s.Settle, s.Snapshots = false, "", "", "", Snapshots{}
 		s.Placement, s.Priority, s.Failover, s.Autoscale, s.Healing = Placement{}, 0, Failover{}, Autoscale{}, Healing{}
 		s.StateChange, s.Rescale = StateChange{}, ""
+		s.MinCPU = ""
 		s.Connectors = connector.Canonical(s.Connectors)
 		if s.Optimize == OptimizeAuto {
 			s.Optimize = ""

@@ -41,7 +41,7 @@ func TestOneRunDoesForSpecsThatDifferInWhatSteersAlone(t *testing.T) {
 		"Spec.StateChange.ID", "Spec.StateChange.State", "Spec.StateChange.Since", "Spec.StateChange.LoseHistory", "Spec.Placement.Selector", "Spec.Placement.Prefer", "Spec.Placement.Spread", "Spec.Priority", "Spec.Check", "Spec.Failover.Mode", "Spec.Failover.After",
 		"Spec.Rescale", "Spec.Sealed", "Spec.Base.Image", "Spec.Base.Digest", // an image that is not known may be any
 		"Spec.Autoscale.Mode", "Spec.Autoscale.MinParallelism", "Spec.Autoscale.MaxParallelism", "Spec.Autoscale.MaxMemory", "Spec.Autoscale.MaxLag", "Spec.Autoscale.ScaleDownAfter",
-		"Spec.Healing.Mode", "Spec.Healing.Rules",
+		"Spec.Healing.Mode", "Spec.Healing.Rules", "Spec.MinCPU",
 	}
 	var s flink.Spec
 	v := reflect.ValueOf(&s).Elem()

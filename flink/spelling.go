@@ -12,7 +12,7 @@ func plain(s Spec) Spec {
 	for _, memory := range []*string{&s.JobManager.Memory, &s.TaskManager.Memory, &s.TaskManager.Disk, &s.Autoscale.MaxMemory} {
 		*memory = plainMemory(*memory)
 	}
-	for _, cores := range []*string{&s.JobManager.CPU, &s.TaskManager.CPU} {
+	for _, cores := range []*string{&s.JobManager.CPU, &s.TaskManager.CPU, &s.MinCPU} {
 		*cores = strings.Join(strings.Fields(*cores), "")
 	}
 	for _, lasts := range []*string{&s.Checkpointing.Interval, &s.Settle, &s.Snapshots.Every, &s.Snapshots.Independent, &s.Autoscale.MaxLag, &s.Autoscale.ScaleDownAfter, &s.MaxDelay} {

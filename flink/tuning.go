@@ -266,6 +266,7 @@ type Tuning struct {
 	Asked     Asked      `json:",omitzero"`  // of the order that was seen last
 	Edited    time.Time  `json:",omitzero"`  // when that changed
 	Needs     Needs      `json:",omitzero"`  // of a job that is scaled
+	Reserving Reserving  `json:",omitzero"`
 }
 
 // Asked is what a person asked for last.

@@ -304,6 +304,7 @@ func (f *faults) shape(s Spec) {
 	f.cpu("spec.jobManager.cpu", s.JobManager.CPU)
 	f.taskManagerMemory(s)
 	f.cpu("spec.taskManager.cpu", s.TaskManager.CPU)
+	f.minCPU(s)
 	f.between("spec.taskManager.slots", s.TaskManager.Slots, 1, MaxSlots)
 	f.disk(s.TaskManager.Disk)
 	f.sharing(s)
@@ -380,7 +381,7 @@ func size(labels map[string]string, s Spec) int {
 	}
 	for _, v := range []string{
 		s.Cluster, s.State, s.FlinkVersion, s.Image, s.SQL, s.SQLFile, s.Python, s.PythonFile, s.UpgradeMode, s.Switch, s.StateStorage.Root,
-		s.Checkpointing.Interval, s.JobManager.CPU, s.JobManager.Memory, s.TaskManager.CPU, s.TaskManager.Memory, s.StartFrom.Snapshot, s.ShareWith,
+		s.Checkpointing.Interval, s.JobManager.CPU, s.JobManager.Memory, s.TaskManager.CPU, s.TaskManager.Memory, s.StartFrom.Snapshot, s.ShareWith, s.MinCPU,
 		s.Failover.Mode, s.Failover.After,
 	} {
 		n += len(v)

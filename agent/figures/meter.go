@@ -39,6 +39,9 @@ func (m *meter) next(f flink.Figures, c flink.Counted) (flink.Figures, flink.Loa
 	}
 	// Flink's own rates are over a minute, also for a task that is younger: it shows as slow and busy.
 	f.Records, f.Busy = -1, -1
+	if spent := c.CPUTime - before.CPUTime; before.CPUTime > 0 && spent > 0 && c.At.After(before.At) {
+		f.UsedCores = spent.Seconds() / c.At.Sub(before.At).Seconds()
+	}
 	l, ok := c.Since(before)
 	if !ok || restarted {
 		m.keptUp = map[string]time.Time{}

@@ -139,6 +139,9 @@ func (s *Sampler) measure(ctx context.Context, r Running, j *job) (flink.Figures
 	f.Restarts = j.meter.failures(f.Restarts, r.Rescales)
 	j.meter.captures = r.listCaptures()
 	f, load := j.meter.next(f, counted)
+	if isShared := r.Version != nil && r.Version.Spec.ShareWith != ""; isShared {
+		f.UsedCores = 0
+	}
 	s.noteRowsRead(r, j, counted, load)
 	if j.steady++; len(load.Vertices) == 0 {
 		j.steady = 0
@@ -157,6 +160,16 @@ func (s *Sampler) Loads(uid string) []flink.Load {
 		return slices.Clone(j.loads)
 	}
 	return nil
+}
+
+// Newest are the last figures of a job's current run; zero: there are none.
+func (s *Sampler) Newest(uid string) flink.Figures {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if j := s.jobs[uid]; j != nil && len(j.window) > 0 {
+		return j.window[len(j.window)-1]
+	}
+	return flink.Figures{}
 }
 
 // Measured is what is new about one job.

@@ -16,7 +16,7 @@ func (c *Client) Figures(ctx context.Context, endpoint, jobID string, g flink.Ga
 	return f, err
 }
 
-// Load is Figures with what each vertex has done since it started. It takes one request for each vertex, and three more.
+// Load is Figures with what each vertex has done since it started. It takes one request for each vertex, and four more.
 // It fails only if the job cannot be read; any other value that cannot be read is not known.
 func (c *Client) Load(ctx context.Context, endpoint, jobID string, g flink.Gauges) (flink.Figures, flink.Counted, error) {
 	f := flink.Unmeasured(time.Now())
@@ -27,7 +27,7 @@ func (c *Client) Load(ctx context.Context, endpoint, jobID string, g flink.Gauge
 	all, partitions := flink.Counted{At: time.Now()}, job.partitions(g)
 	c.awaitFetch(ctx)
 	c.ofJob(ctx, endpoint, jobID, &f)
-	c.ofTaskManagers(ctx, endpoint, &f)
+	all.CPUTime = c.addJobManager(ctx, endpoint, c.ofTaskManagers(ctx, endpoint, &f))
 	for _, v := range job.Vertices {
 		if v.finished() {
 			continue
@@ -82,14 +82,31 @@ func (c *Client) ofJob(ctx context.Context, endpoint, jobID string, f *flink.Fig
 	}
 }
 
-func (c *Client) ofTaskManagers(ctx context.Context, endpoint string, f *flink.Figures) {
+const cpuTime = "Status.JVM.CPU.Time"
+
+// addJobManager adds its processor time to that of the TaskManagers. 0 stands for not known.
+func (c *Client) addJobManager(ctx context.Context, endpoint string, ofTaskManagers time.Duration) time.Duration {
+	for _, m := range c.aggregates(ctx, endpoint, "/jobmanager/metrics?get="+cpuTime) {
+		if m.ID == cpuTime && m.Value > 0 && ofTaskManagers > 0 {
+			return ofTaskManagers + time.Duration(m.Value)
+		}
+	}
+	return 0
+}
+
+// ofTaskManagers returns their processor time.
+func (c *Client) ofTaskManagers(ctx context.Context, endpoint string, f *flink.Figures) (spent time.Duration) {
 	const used, most, load = "Status.JVM.Memory.Heap.Used", "Status.JVM.Memory.Heap.Max", "Status.JVM.CPU.Load"
 	seen := map[string]metric{used: -1, load: -1}
-	for _, m := range c.aggregates(ctx, endpoint, "/taskmanagers/metrics?get="+strings.Join([]string{used, most, load}, ",")+"&agg=max") {
+	for _, m := range c.aggregates(ctx, endpoint, "/taskmanagers/metrics?get="+strings.Join([]string{used, most, load, cpuTime}, ",")+"&agg=max,sum") {
 		seen[m.ID] = m.Max
+		if m.ID == cpuTime {
+			spent = time.Duration(m.Sum)
+		}
 	}
 	if seen[most] > 0 && seen[used] >= 0 { // all TaskManagers of a run are alike
 		f.Heap = float64(seen[used] / seen[most])
 	}
 	f.CPU = float64(seen[load])
+	return spent
 }

@@ -96,7 +96,7 @@ func TestAJobIsMeasuredWithFewRequests(t *testing.T) {
 	if want := (flink.Figures{
 		At: f.At, Records: 90, Lag: 7, Busy: 1, BackPressure: 0.02, Heap: 0.25, CPU: 0.5, CheckpointTook: 0.866, CheckpointBytes: -1, Restarts: 1, LagSeconds: -1,
 		WatermarkDelay: -1, LateRows: -1,
-	}); f != want || requests != 4 {
+	}); f != want || requests != 5 {
 		t.Errorf("%d requests: %+v", requests, f)
 	}
 	want := flink.VertexCounted{

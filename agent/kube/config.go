@@ -66,7 +66,8 @@ type Runtime struct {
 	dying  chan joblog.Log // of pods that are being deleted
 	exited chan struct{}   // a JobManager's container has ended; size 1
 
-	memo memo
+	memo           memo
+	resizeRefusals resizeRefusals
 
 	masterMu sync.Mutex // guards those below; held while master is read, so that it is once
 	master   []byte

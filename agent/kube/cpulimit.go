@@ -23,6 +23,7 @@ func (e *ensuring) placeForNewRun(ctx context.Context) render.Place {
 		return place
 	}
 	place.CPUBurst = !slices.ContainsFunc(ranges.Items, boundsCPULimits)
+	place.MayLowerCPU = place.CPUBurst && !slices.ContainsFunc(ranges.Items, hasLeastCPU)
 	return place
 }
 

@@ -155,6 +155,7 @@ func (r *Runtime) observed(ctx context.Context, s *space, x *seen) (flink.RunObs
 	if o.HA = haOf(x.run, x.ha, found.ha); o.HA != nil {
 		o.HA.Renewed = r.memo.renewed(time.Now(), x.ha...)
 	}
+	o.Reservation = r.observeReservation(s, x)
 	o.Base, o.ImageID = x.image()
 	o.Pin, o.HasUnpinnedPods = x.pin(found.launch, s.pinOf(x.run))
 	if o.Launch != nil && rehearsal.IsMarked(o.Launch.Annotations) {

@@ -78,6 +78,7 @@ func Grants() []Grant {
 		tenant("", "secrets", nil, []string{"create"},
 			"keys of each run's REST API; the agent cannot read, list, change or delete Secrets here"),
 		tenant("", "pods", nil, []string{"get", "list", "watch"}, "to report why a process does not start, restarts or was killed"),
+		tenant("", "pods/resize", nil, []string{"patch"}, "to lower the CPU that a quiet job reserves, and to raise it again; without it, reservations stay fixed"),
 		tenant("", "events", nil, []string{"list"}, "the same, for causes that only events show: scheduling, quota, mounts"),
 		tenant("", "resourcequotas", nil, []string{"get", "list", "watch"}, "to check whether the quota has room for the next run beside the current one"),
 		tenant("", "limitranges", nil, []string{"list"}, "to check whether pods may have a CPU limit above their request"),

@@ -41,6 +41,8 @@ type Config struct {
 	// Collect removes what is left of a job's runs that are gone, but for those to keep. With none to keep it is an error
 	// while anything of the job is left, but for runs that live on.
 	Collect func(ctx context.Context, uid string, keep []flink.Run) error
+	// Reserve lowers the CPU that one run of a job reserves, or none, and raises that of the others; nil: the place reserves none.
+	Reserve func(ctx context.Context, uid string, lowered flink.Run) error
 	// Show takes the newest status for people at the place, just before the memory that belongs to it is saved: a store
 	// that keeps both in one object writes once. It may not block. nil: nobody looks.
 	Show func(uid string, s flink.Status)
@@ -88,6 +90,7 @@ type Reconciler struct {
 
 	claims claims
 	turns  turns
+	starts starts
 
 	mu    sync.Mutex               // guards jobs and fresh
 	jobs  map[string]chan struct{} // wake signal of each job that is looked after, or about to be
@@ -182,6 +185,7 @@ func (r *Reconciler) look(ctx context.Context, uid string, wake chan struct{}) {
 			// Before the place is given up: after it, this could undo what the next loop of the same job does.
 			r.claims.set(uid, "", 0)
 			r.turns.set(uid, 0, plan.Memory{}, nil)
+			r.starts.forget(uid)
 			r.cfg.Left(uid)
 			if r.leave(uid, wake) {
 				return
@@ -223,15 +227,16 @@ func (r *Reconciler) pause(j *job, next time.Time, err error) time.Duration {
 
 // job is what the loop of one job remembers between passes; all of it can be lost.
 type job struct {
-	uid       string
-	log       *slog.Logger
-	leavePool func()    // gives up the place of the pass under way
-	errors    int       // passes in a row that failed
-	blind     time.Time // since when it cannot be looked at; zero: it can
-	situation plan.Situation
-	state     flink.JobState
-	stacks    failures.Stacks
-	restart   int32 // of its order, also if that restart is not in force
+	uid          string
+	log          *slog.Logger
+	leavePool    func()    // gives up the place of the pass under way
+	errors       int       // passes in a row that failed
+	blind        time.Time // since when it cannot be looked at; zero: it can
+	situation    plan.Situation
+	state        flink.JobState
+	stacks       failures.Stacks
+	cannotResize bool  // the last try to reserve CPU has failed
+	restart      int32 // of its order, also if that restart is not in force
 }
 
 // pass looks at a job once, and does at most one thing. known is false when the job is not on record.
@@ -249,6 +254,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	turn := r.turns.turn(j.uid) // before the look: that then counts the room of each job that has begun
 	seen, err := r.cfg.Observe(ctx, order, rec.Memory)
 	if err != nil {
+		r.starts.forget(j.uid) // it must not keep its place in the line
 		if ctx.Err() == nil {
 			err = errors.Join(err, r.unseen(ctx, j, rec.Memory, order, seen, err))
 		}
@@ -260,6 +266,11 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	excused := rec.Memory.Excused(seen)
 	memory := r.tuned(order, excused, rec.Memory)
 	p := plan.Next(order, seen, memory, time.Now())
+	if atOnce := seen.Room.Starts; atOnce > 0 && beginsRun(memory, p) && !r.starts.take(j.uid, order.Priority(), atOnce, time.Now()) {
+		seen.OthersStartFirst = true
+		p = plan.Next(order, seen, memory, time.Now())
+	}
+	r.starts.set(j.uid, order.Priority(), p, time.Now())
 	if p.Gone { // only once nothing is left of it, and the hub is not told before
 		if err := r.cfg.Collect(ctx, j.uid, nil); err != nil {
 			seen.Remains = err.Error()
@@ -289,6 +300,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	if err := r.record(ctx, j.uid, rec.Memory, p); err != nil {
 		return time.Time{}, true, err
 	}
+	r.reserve(ctx, j, p, seen)
 	r.reportFailures(j, p.Memory)
 	if err := r.cfg.Report(ctx, order, p.Status); err != nil {
 		return time.Time{}, true, err

@@ -33,6 +33,8 @@ type Place struct {
 	CPULimitFactor float64
 	// CPUBurst raises each lower CPU limit to two cores.
 	CPUBurst bool `json:",omitzero"`
+	// MayLowerCPU says that the namespace takes pods with any request of CPU.
+	MayLowerCPU bool `json:",omitzero"`
 
 	Disk        Disk                `json:",omitzero"`
 	JobAccounts map[string]Accounts `json:",omitzero"` // by the names that spec.serviceAccount may have

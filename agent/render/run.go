@@ -184,6 +184,7 @@ func (r *rendering) deployment(name, component string, replicas int32, pod corev
 		return nil, err
 	}
 	r.enablePlugins(&template.Spec)
+	r.allowLowerCPU(&template.Spec)
 	r.tolerateLostNodes(&template.Spec, component)
 	r.spreadOverNodes(&template.Spec, component)
 	r.addGrace(&template.Spec)

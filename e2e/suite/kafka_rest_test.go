@@ -65,7 +65,7 @@ func TestKafkaCheckpointsRestUntilSomethingHappens(t *testing.T) {
 
 	before = j.WaitRest(t, restInterval)
 	j.Kill(t, framework.TaskManager, 1)
-	j.WaitRecovered(t, before)
+	j.WaitFlink(t, "a restore", func(f framework.FlinkJob) bool { return f.Running && f.Restores > before.Restores })
 	j.copiesARow(t)
 
 	j.WaitRest(t, restInterval)

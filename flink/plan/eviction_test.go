@@ -105,6 +105,10 @@ func (w *world) withJob() *run {
 }
 
 func (s *script) setTurn(rest string) error {
+	s.w.othersStart = rest == "others-start"
+	if s.w.othersStart {
+		return nil
+	}
 	_, err := fmt.Sscanf(rest, "waiting=%d replacing=%d", &s.w.turn.Waiting, &s.w.turn.Replacing)
 	return err
 }

@@ -7,6 +7,7 @@ type Situation string
 // The situations.
 const (
 	NoRoom           Situation = "NoRoom"           // waits for room
+	AwaitingTurn     Situation = "AwaitingTurn"     // other jobs start first
 	CheckingSnapshot Situation = "CheckingSnapshot" // asks whether a snapshot to start from exists, or is whole
 	Warming          Situation = "Warming"          // a run's Flink cluster comes up, empty
 	Checking         Situation = "Checking"         // preflight

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -30,6 +31,8 @@ func tellImpossible(p *pass, _ *RunRecord) *Plan {
 	return p.impossible()
 }
 
+const othersStartFirst = "Other jobs start first. The agent starts %d at once, those with the highest spec.priority first"
+
 // startNext makes the next run, if there is room for it and it is known where it starts from.
 func startNext(p *pass, _ *RunRecord) *Plan {
 	path, why, pl := p.startPath()
@@ -41,6 +44,13 @@ func startNext(p *pass, _ *RunRecord) *Plan {
 	}
 	if pl := p.room(p.wanted().Spec.MemoryBytes()); pl != nil {
 		return pl
+	}
+	if p.seen.OthersStartFirst {
+		about, st := ownWords(othersStartFirst, p.seen.Room.Starts), flink.Starting
+		if p.m.Current == nil {
+			st = flink.Pending
+		}
+		return p.say(AwaitingTurn, st, about.Detail, said{requeue: time.Second, about: about})
 	}
 	p.begin(p.newRun(), path, why)
 	return again

@@ -60,22 +60,23 @@ type world struct {
 	shown    map[string]bool // ids of jobs that the planner was told of
 	told     map[string]bool // paths of snapshots that the planner was told of
 
-	kubernetes bool           // runs are brought up in Kubernetes, with high availability
-	bucket     bool           // on a host, only a JobManager can read the state storage
-	keepsHA    bool           // EndRun leaves a run's record of checkpoints until it is collected
-	company    *flink.Sharing // of runs that share a Flink
-	hold       *flink.Hold
-	turn       flink.Turn
-	pods       podRules
-	registry   registry
-	drops      bool          // programs have their checkpoints deleted when their job is canceled
-	to         string        // programs have them written here
-	graphLast  bool          // of a job that ended its JobManager deletes the record of checkpoints first, then the graph
-	tidies     time.Duration // between the two
-	vertices   []*vertex     // of the program; none: nothing is told of them
-	rescaler   rescaler
-	large      largeState
-	storage    stateStorage
+	kubernetes  bool           // runs are brought up in Kubernetes, with high availability
+	bucket      bool           // on a host, only a JobManager can read the state storage
+	keepsHA     bool           // EndRun leaves a run's record of checkpoints until it is collected
+	company     *flink.Sharing // of runs that share a Flink
+	hold        *flink.Hold
+	turn        flink.Turn
+	othersStart bool
+	pods        podRules
+	registry    registry
+	drops       bool          // programs have their checkpoints deleted when their job is canceled
+	to          string        // programs have them written here
+	graphLast   bool          // of a job that ended its JobManager deletes the record of checkpoints first, then the graph
+	tidies      time.Duration // between the two
+	vertices    []*vertex     // of the program; none: nothing is told of them
+	rescaler    rescaler
+	large       largeState
+	storage     stateStorage
 }
 
 // faults are what goes wrong next; the counts go down as they strike.

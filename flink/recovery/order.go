@@ -1,6 +1,7 @@
 package recovery
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -44,6 +45,7 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 
 	// An order's spec says neither where the job may run, nor its priority. Not all say who fails it over.
 	j.Spec.Priority, j.Spec.Failover = have.Spec.Priority, have.Spec.Failover
+	j.Spec.MinCPU = cmp.Or(o.Annotations[flink.MinCPUAnnotation], have.Spec.MinCPU)
 	if mode, after, says := strings.Cut(o.Annotations[FailoverAnnotation], ","); says {
 		j.Spec.Failover = flink.Failover{Mode: mode, After: after}
 	}

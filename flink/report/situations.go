@@ -48,6 +48,7 @@ var steps = []Situation{
 		SaysWhileRunning: "The edit waits for memory in its cluster",
 		Helps:            "Lower the job's memory, or ask the cluster's owner for more",
 	},
+	{Name: "AwaitingTurn", Says: "It waits while other jobs start on its host"},
 	{Name: "CheckingSnapshot", Says: "The agent looks for the snapshot to start from"},
 	{
 		Name: "Warming", Says: "Its Flink is starting",

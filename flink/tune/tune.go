@@ -19,6 +19,7 @@ type Case struct {
 	Alike  int          // other jobs of the cluster that failed in the same way lately
 	Jobs   int          // of the cluster
 	Now    time.Time
+	Use    flink.Use // see NextUse
 }
 
 // Next is what the agent remembers of its decisions after this look. The case is not changed.
@@ -38,6 +39,7 @@ func Next(c Case) flink.Tuning {
 	b.followPlanner()
 	b.followStop()
 	b.followRoom()
+	b.followUse()
 	b.t.Needs = scale.Remember(b.forScale())
 	b.judge()
 	if !b.decides() {

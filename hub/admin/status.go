@@ -104,6 +104,9 @@ func (s *service) showAs(view *store.View, job store.Job, caller report.Rights, 
 		return lightJob(&job, revision, p)
 	}
 	p.SetFailover(showFailover(job, known))
+	if cost := s.cfg.Store.Cost(job, known.row.ClusterUID); cost != (flink.Cost{}) {
+		p.SetCost(wire.CostToProto(cost))
+	}
 
 	return wire.JobToProto(job.Job, revision, job.DeletedAt, p)
 }

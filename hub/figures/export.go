@@ -60,7 +60,7 @@ var leftOut = prometheus.NewDesc("waterwheel_jobs_not_exported", "Jobs whose fig
 
 // Describe implements prometheus.Collector.
 func (e Export) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range append([]*prometheus.Desc{leftOut, lagAtLeast}, exported...) {
+	for _, d := range append([]*prometheus.Desc{leftOut, lagAtLeast, usedCores}, exported...) {
 		to <- d
 	}
 }
@@ -88,6 +88,9 @@ func (e Export) Collect(to chan<- prometheus.Metric) {
 			}
 			i++
 		})
+		if r.now.UsedCores > 0 {
+			to <- r.gauge(usedCores, r.now.UsedCores)
+		}
 		if max(r.now.Lag, r.now.LagSeconds) >= 0 {
 			to <- r.gauge(lagAtLeast, oneIf(r.now.LagAtLeast))
 		}

@@ -27,6 +27,7 @@ type Job struct {
 	Wanted bool          // it is neither suspended nor being deleted
 	MaxLag time.Duration // 0: it has none
 	Status flink.Status  // zero: its cluster is not connected
+	Cost   flink.Cost
 	// Reason is why it needs a person, as package report has it; empty: it needs none.
 	Reason, Severity string
 }
@@ -47,7 +48,10 @@ var (
 
 // Describe implements prometheus.Collector.
 func (Health) Describe(to chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{jobState, jobDown, jobStalled, jobNeedsPerson, jobStopped, jobFinding, jobFailedAt, jobMaxLag, deletedSlots, statesLeftOut, connected} {
+	for _, d := range []*prometheus.Desc{
+		jobState, jobDown, jobStalled, jobNeedsPerson, jobStopped, jobFinding, jobFailedAt, jobMaxLag, deletedSlots, statesLeftOut, connected,
+		reservedCores, reservedMemory, storedBytes,
+	} {
 		to <- d
 	}
 }
@@ -93,6 +97,7 @@ func (h Health) collectDeleted(to chan<- prometheus.Metric, limit int) (omitted 
 }
 
 func (j Job) collect(to chan<- prometheus.Metric) {
+	j.collectCost(to)
 	if j.Status.State == "" {
 		to <- j.gauge(jobState, 1, string(flink.Unknown))
 		return

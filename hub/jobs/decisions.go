@@ -99,6 +99,9 @@ func unchanged(j store.Job, answer string) error {
 }
 
 func nothingToAccept(j store.Job, d flink.Decision) string {
+	if d.By == flink.ByUse {
+		return "it changes no field of the spec. To reserve a fixed amount, set the job's cpu and remove spec.minCpu"
+	}
 	switch d.Outcome {
 	case flink.Advised:
 		return "it changes nothing, so there is nothing to accept"

@@ -8,7 +8,10 @@ func (s *Service) withDefaults(want flink.Job) flink.Spec {
 	view := s.store.View()
 	have, exists := view.JobByName(want.Tenant, want.Name)
 	if !exists {
-		return flink.Default(want.Spec)
+		return flink.Default(flink.WithDefaultMinCPU(want.Spec))
+	}
+	if have.Spec.MinCPU != "" {
+		want.Spec = flink.WithDefaultMinCPU(want.Spec)
 	}
 	stored := []flink.Spec{have.Spec}
 	if have.Move != nil && have.Move.Spec != nil {

@@ -35,6 +35,7 @@ func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error
 	}
 	s.annotateFailover(t, a.ClusterUID, &order, j.Spec.Failover)
 	s.annotatePriority(t, a.ClusterUID, &order, j.Spec.Priority)
+	s.annotateMinCPU(t, a.ClusterUID, &order, j.Spec)
 	s.annotateVersion(t, a.ClusterUID, &order)
 	s.fillKeep(t, a.ClusterUID, &order, saved.DefaultKeep)
 	s.annotateIndependent(t, a.ClusterUID, &order, saved.DefaultIndependent)

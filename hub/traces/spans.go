@@ -34,6 +34,7 @@ const (
 
 // names are those of spans where the situation's own name says too little.
 var names = map[plan.Situation]string{
+	plan.AwaitingTurn:     "wait for other starts",
 	plan.NoRoom:           "wait for memory",
 	plan.SpecChanged:      "prepare the next run",
 	plan.RestartAsked:     "prepare the next run",

@@ -41,7 +41,7 @@ func TestEachLinkOfTheManualLeadsSomewhere(t *testing.T) {
 
 // Words are counted as by `wc -w`. Generated pages and ADRs do not count.
 func TestTheManualStaysShort(t *testing.T) {
-	const limit = 55_000
+	const limit = 56_000
 	words := 0
 	for _, page := range filesLike(t, "docs/*.md", "docs/*/*.md") {
 		if !underAny(page, []string{"docs/adr", "docs/reference"}) {

@@ -178,6 +178,7 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	p.field("JobManager", "cpu %s, memory %s", s.GetJobManager().GetCpu(), s.GetJobManager().GetMemory())
 	tm := s.GetTaskManager()
 	p.field("TaskManager", "cpu %s, memory %s, slots %d", tm.GetCpu(), tm.GetMemory(), tm.GetSlots())
+	p.field("CPU while quiet", "%s", s.GetMinCpu())
 	p.field("Disk", "%s", tm.GetDisk())
 	p.field("Service account", "%s", s.GetServiceAccount())
 	p.tuning(s)
@@ -228,6 +229,7 @@ func (p *sheet) status(s *flinkv1.JobStatus) {
 	if t := tasks(s); t != "" {
 		p.field("Tasks", "%s running, parallelism %d", t, f.GetParallelism())
 	}
+	p.cost(s)
 	if f.GetCheckpoints() > 0 {
 		p.field("Checkpoints", "%d completed since the JobManager started", f.GetCheckpoints())
 	}

@@ -143,6 +143,7 @@ func rules() map[string]manifest.Rule {
 		"Resources.memory":       {Default: plain.JobManager.Memory, Also: number},
 		"TaskManager.cpu":        {Default: plain.TaskManager.CPU, Also: number},
 		"TaskManager.memory":     {Default: plain.TaskManager.Memory, Also: number},
+		"JobSpec.minCpu":         {Also: number},
 		"TaskManager.disk":       {Also: number},
 		"TaskManager.slots":      {Default: "1", Min: 1, Max: flink.MaxSlots},
 		"Snapshots.every":        {Range: "1m to 720h"},

@@ -12,7 +12,7 @@ func FiguresToProto(f flink.Figures) *flinkv1.Figures {
 	return flinkv1.Figures_builder{
 		At: stamp(f.At), Records: f.Records, Lag: f.Lag, Busy: f.Busy, BackPressure: f.BackPressure, Heap: f.Heap, Cpu: f.CPU,
 		CheckpointTook: f.CheckpointTook, CheckpointBytes: f.CheckpointBytes, Restarts: f.Restarts,
-		LagSeconds: &f.LagSeconds, LagAtLeast: f.LagAtLeast,
+		LagSeconds: &f.LagSeconds, LagAtLeast: f.LagAtLeast, UsedCores: f.UsedCores,
 	}.Build()
 }
 
@@ -21,7 +21,7 @@ func FiguresFromProto(p *flinkv1.Figures) flink.Figures {
 	f := flink.Figures{
 		At: moment(p.GetAt()), Records: p.GetRecords(), Lag: p.GetLag(), Busy: p.GetBusy(), BackPressure: p.GetBackPressure(),
 		Heap: p.GetHeap(), CPU: p.GetCpu(), CheckpointTook: p.GetCheckpointTook(), CheckpointBytes: p.GetCheckpointBytes(), Restarts: p.GetRestarts(),
-		LagSeconds: p.GetLagSeconds(), LagAtLeast: p.GetLagAtLeast(), WatermarkDelay: -1, LateRows: -1,
+		LagSeconds: p.GetLagSeconds(), LagAtLeast: p.GetLagAtLeast(), WatermarkDelay: -1, LateRows: -1, UsedCores: p.GetUsedCores(),
 	}
 	if !p.HasLagSeconds() { // an older agent cannot tell whether a source counts all that waits
 		f.LagSeconds, f.LagAtLeast = -1, f.Lag > 0
@@ -53,4 +53,9 @@ func AllFiguresFromProto(all []*flinkv1.Figures, eventTime []*flinkv1.EventTimeF
 	}
 
 	return out
+}
+
+// CostToProto writes what a job takes.
+func CostToProto(c flink.Cost) *flinkv1.Cost {
+	return flinkv1.Cost_builder{ReservedCores: c.Cores, ReservedMemoryBytes: int64(c.MemoryBytes), StoredBytes: c.StoredBytes}.Build()
 }

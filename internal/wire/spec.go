@@ -35,6 +35,7 @@ func SpecToProto(s flink.Spec) *flinkv1.JobSpec {
 		Rescale:  s.Rescale,
 
 		Optimize: s.Optimize,
+		MinCpu:   s.MinCPU,
 		MaxDelay: s.MaxDelay,
 
 		Standby:        s.Standby,
@@ -115,6 +116,7 @@ func SpecFromProto(p *flinkv1.JobSpec) flink.Spec {
 		Check:                 p.GetCheck(),
 
 		Optimize: p.GetOptimize(),
+		MinCPU:   p.GetMinCpu(),
 		MaxDelay: p.GetMaxDelay(),
 
 		Standby:        p.GetStandby(),

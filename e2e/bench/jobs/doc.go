@@ -14,7 +14,8 @@
 //	released        the edit in release eebb9ee4; -events asks for its other events
 //	moves           a cold edit and a move, once each; only this part starts a second cluster
 //
-// TestRequests counts the requests of an idle job to S3.
+// TestRequests counts the requests of an idle job to S3 for each checkpoint. TestBill prints the month of three jobs with the
+// defaults. TestStarts lets many jobs of a host crash together. Both compare with release 1.0.
 //
 // An event lasts until its old pods are gone and the job has caught up, or in behind has committed. A node stays frozen until its pods are replaced, and its
 // return is a part of the event. Without a standby, both pods are on the drained or frozen node. With one, the node of the

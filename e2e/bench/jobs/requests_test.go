@@ -24,7 +24,7 @@ func TestRequests(t *testing.T) {
 	const first, counted = 4, 4 // from the fourth checkpoint on, each one deletes an earlier one
 	env, broker := setup(t, current)
 	job := newJob(t, env, broker)
-	job.Spec.Sizing = ""
+	job.Spec.Sizing = "  optimize: never"                                                      // or its checkpoints would rest
 	job.Spec.Extra += "  flinkConfiguration: {s3.directory.marker.retention: authoritative}\n" // the default, which this cluster overrides
 	job.Start(t)
 	betweenCheckpoints := func(n int) time.Time {

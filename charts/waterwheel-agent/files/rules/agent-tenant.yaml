@@ -23,6 +23,10 @@
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list, watch]
+# to lower the CPU that a quiet job reserves, and to raise it again; without it, reservations stay fixed
+- apiGroups: [""]
+  resources: [pods/resize]
+  verbs: [patch]
 # the same, for causes that only events show: scheduling, quota, mounts
 - apiGroups: [""]
   resources: [events]

@@ -38,6 +38,7 @@ var fieldsOfTheSpec = account{
 		"a change of it is an edit, and it means nothing else to rows or state": "Image, Base, Jar.SHA256, Jar.Libraries, Env, Files, SecretVersions, " +
 			"Sealed, JavaOptions, LogLevels, PodTemplate, ServiceAccount, JobManager, TaskManager, Slots, Checkpointing.Interval",
 		"it decides when an edit, a rescale, a move or a failover happens":   "Autoscale, Healing, Placement, Priority, Failover",
+		"it changes only how much CPU Kubernetes reserves":                   "MinCPU",
 		"it turns off something that each job here has":                      "Check, Optimize, Rescale",
 		"it gives up rows or state on purpose, so no table is the right one": "AllowNonRestoredState, StateChange.Since",
 		"an undelete starts in the same way":                                 "StartFrom.Snapshot",

@@ -101,6 +101,21 @@ function imageFacts({ status }: Job): [string, ComponentChildren][] {
     : [has];
 }
 
+function costFacts({ status }: Job): [string, ComponentChildren][] {
+  const cost = status?.cost;
+  const used = status?.figures?.usedCores ?? 0;
+  const facts: [string, ComponentChildren][] = [];
+  if (cost && cost.reservedCores > 0) {
+    const use = used > 0 ? `${used.toFixed(3)} used` : "use not known";
+    facts.push(["CPU", `${+cost.reservedCores.toFixed(3)} cores reserved, ${use}`]);
+    facts.push(["Memory", `${bytes(cost.reservedMemoryBytes)} reserved`]);
+  }
+  if (cost && cost.storedBytes > 0) {
+    facts.push(["Stored", bytes(cost.storedBytes)]);
+  }
+  return facts;
+}
+
 export function JobFacts({ job }: { job: Job }) {
   const s = job.status;
   const live = s?.freshness === "live";
@@ -114,6 +129,7 @@ export function JobFacts({ job }: { job: Job }) {
         ["Tasks running", live ? s.flink?.tasksTotal && `${s.flink.tasksRunning} of ${s.flink.tasksTotal}` : "not known"],
         ["Lag", lag(s?.figures)],
         [live ? "Newest snapshot" : "Last known snapshot", <Ago key="at" at={s?.snapshot?.completedAt} />],
+        ...costFacts(job),
       ]}
     />
   );

@@ -448,6 +448,7 @@ type JobSpec struct {
 	xxx_hidden_Standby               bool                   `protobuf:"varint,39,opt,name=standby"`
 	xxx_hidden_Optimize              string                 `protobuf:"bytes,42,opt,name=optimize"`
 	xxx_hidden_MaxDelay              string                 `protobuf:"bytes,43,opt,name=max_delay,json=maxDelay"`
+	xxx_hidden_MinCpu                string                 `protobuf:"bytes,44,opt,name=min_cpu,json=minCpu"`
 	xxx_hidden_Failover              *Failover              `protobuf:"bytes,36,opt,name=failover"`
 	xxx_hidden_StateChange           *StateChange           `protobuf:"bytes,37,opt,name=state_change,json=stateChange"`
 	xxx_hidden_ServiceAccount        string                 `protobuf:"bytes,38,opt,name=service_account,json=serviceAccount"`
@@ -760,6 +761,13 @@ func (x *JobSpec) GetMaxDelay() string {
 	return ""
 }
 
+func (x *JobSpec) GetMinCpu() string {
+	if x != nil {
+		return x.xxx_hidden_MinCpu
+	}
+	return ""
+}
+
 func (x *JobSpec) GetFailover() *Failover {
 	if x != nil {
 		return x.xxx_hidden_Failover
@@ -870,7 +878,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 43)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 44)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -943,6 +951,10 @@ func (x *JobSpec) SetOptimize(v string) {
 
 func (x *JobSpec) SetMaxDelay(v string) {
 	x.xxx_hidden_MaxDelay = v
+}
+
+func (x *JobSpec) SetMinCpu(v string) {
+	x.xxx_hidden_MinCpu = v
 }
 
 func (x *JobSpec) SetFailover(v *Failover) {
@@ -1200,10 +1212,13 @@ type JobSpec_builder struct {
 	// state storage and a Flink of the job's own. It has no effect on a host.
 	Standby bool
 	// auto: the job gets settings of Flink and the JVM that make it faster and change no row; `waterwheel describe` lists them.
-	// never: it gets none.
+	// While it is quiet, its checkpoints rest and minCpu applies. never: it gets none of that.
 	Optimize string
 	// SQL only: how late a result may be, such as 1s. Totals of GROUP BY then work in batches, and write fewer updates.
 	MaxDelay string
+	// Cores that each process keeps reserved while the job is quiet, such as "0.05". Under load it gets those of its cpu back, without
+	// a restart. A new job that names no cpu gets 0.05. It has no effect on a host.
+	MinCpu string
 	// What happens when the job's cluster is lost.
 	Failover *Failover
 	// Allows one change that was refused because of the job's state, or requests a replay. The refusal or the check shows what to
@@ -1241,7 +1256,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 43)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 44)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1262,6 +1277,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Standby = b.Standby
 	x.xxx_hidden_Optimize = b.Optimize
 	x.xxx_hidden_MaxDelay = b.MaxDelay
+	x.xxx_hidden_MinCpu = b.MinCpu
 	x.xxx_hidden_Failover = b.Failover
 	x.xxx_hidden_StateChange = b.StateChange
 	x.xxx_hidden_ServiceAccount = b.ServiceAccount
@@ -3388,6 +3404,7 @@ type JobStatus struct {
 	xxx_hidden_SlotsKnown           bool                   `protobuf:"varint,49,opt,name=slots_known,json=slotsKnown"`
 	xxx_hidden_Claims               *Claims                `protobuf:"bytes,60,opt,name=claims"`
 	xxx_hidden_Inputs               *[]*InputPast          `protobuf:"bytes,64,rep,name=inputs"`
+	xxx_hidden_Cost                 *Cost                  `protobuf:"bytes,72,opt,name=cost"`
 	unknownFields                   protoimpl.UnknownFields
 	sizeCache                       protoimpl.SizeCache
 }
@@ -3810,6 +3827,13 @@ func (x *JobStatus) GetInputs() []*InputPast {
 	return nil
 }
 
+func (x *JobStatus) GetCost() *Cost {
+	if x != nil {
+		return x.xxx_hidden_Cost
+	}
+	return nil
+}
+
 func (x *JobStatus) SetObservedGeneration(v int32) {
 	x.xxx_hidden_ObservedGeneration = v
 }
@@ -4022,6 +4046,10 @@ func (x *JobStatus) SetInputs(v []*InputPast) {
 	x.xxx_hidden_Inputs = &v
 }
 
+func (x *JobStatus) SetCost(v *Cost) {
+	x.xxx_hidden_Cost = v
+}
+
 func (x *JobStatus) HasFlink() bool {
 	if x == nil {
 		return false
@@ -4204,6 +4232,13 @@ func (x *JobStatus) HasClaims() bool {
 	return x.xxx_hidden_Claims != nil
 }
 
+func (x *JobStatus) HasCost() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Cost != nil
+}
+
 func (x *JobStatus) ClearFlink() {
 	x.xxx_hidden_Flink = nil
 }
@@ -4306,6 +4341,10 @@ func (x *JobStatus) ClearHistory() {
 
 func (x *JobStatus) ClearClaims() {
 	x.xxx_hidden_Claims = nil
+}
+
+func (x *JobStatus) ClearCost() {
+	x.xxx_hidden_Cost = nil
 }
 
 type JobStatus_builder struct {
@@ -4419,6 +4458,8 @@ type JobStatus_builder struct {
 	Claims *Claims
 	// What was done to the input of the job's state, for at most 8 sources of Kafka. It is as of the job's last start.
 	Inputs []*InputPast
+	// What it takes of its cluster and its storage. Only the hub sets it, and not in light lists.
+	Cost *Cost
 }
 
 func (b0 JobStatus_builder) Build() *JobStatus {
@@ -4478,6 +4519,7 @@ func (b0 JobStatus_builder) Build() *JobStatus {
 	x.xxx_hidden_SlotsKnown = b.SlotsKnown
 	x.xxx_hidden_Claims = b.Claims
 	x.xxx_hidden_Inputs = &b.Inputs
+	x.xxx_hidden_Cost = b.Cost
 	return m0
 }
 
@@ -7938,6 +7980,7 @@ type Figures struct {
 	xxx_hidden_LagSeconds      float64                `protobuf:"fixed64,11,opt,name=lag_seconds,json=lagSeconds"`
 	xxx_hidden_LagAtLeast      bool                   `protobuf:"varint,12,opt,name=lag_at_least,json=lagAtLeast"`
 	xxx_hidden_NewRestarts     int32                  `protobuf:"varint,13,opt,name=new_restarts,json=newRestarts"`
+	xxx_hidden_UsedCores       float64                `protobuf:"fixed64,14,opt,name=used_cores,json=usedCores"`
 	XXX_raceDetectHookData     protoimpl.RaceDetectHookData
 	XXX_presence               [1]uint32
 	unknownFields              protoimpl.UnknownFields
@@ -8060,6 +8103,13 @@ func (x *Figures) GetNewRestarts() int32 {
 	return 0
 }
 
+func (x *Figures) GetUsedCores() float64 {
+	if x != nil {
+		return x.xxx_hidden_UsedCores
+	}
+	return 0
+}
+
 func (x *Figures) SetAt(v *timestamppb.Timestamp) {
 	x.xxx_hidden_At = v
 }
@@ -8102,7 +8152,7 @@ func (x *Figures) SetRestarts(v float64) {
 
 func (x *Figures) SetLagSeconds(v float64) {
 	x.xxx_hidden_LagSeconds = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 10, 13)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 10, 14)
 }
 
 func (x *Figures) SetLagAtLeast(v bool) {
@@ -8111,6 +8161,10 @@ func (x *Figures) SetLagAtLeast(v bool) {
 
 func (x *Figures) SetNewRestarts(v int32) {
 	x.xxx_hidden_NewRestarts = v
+}
+
+func (x *Figures) SetUsedCores(v float64) {
+	x.xxx_hidden_UsedCores = v
 }
 
 func (x *Figures) HasAt() bool {
@@ -8165,6 +8219,8 @@ type Figures_builder struct {
 	LagAtLeast bool
 	// Only in GetJobFigures: restarts during this minute, or these ten minutes. A new run counts as one.
 	NewRestarts int32
+	// Cores that its own JobManager and TaskManagers use. 0: not known. GetJobFigures has no past of it.
+	UsedCores float64
 }
 
 func (b0 Figures_builder) Build() *Figures {
@@ -8182,11 +8238,101 @@ func (b0 Figures_builder) Build() *Figures {
 	x.xxx_hidden_CheckpointBytes = b.CheckpointBytes
 	x.xxx_hidden_Restarts = b.Restarts
 	if b.LagSeconds != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 10, 13)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 10, 14)
 		x.xxx_hidden_LagSeconds = *b.LagSeconds
 	}
 	x.xxx_hidden_LagAtLeast = b.LagAtLeast
 	x.xxx_hidden_NewRestarts = b.NewRestarts
+	x.xxx_hidden_UsedCores = b.UsedCores
+	return m0
+}
+
+// Cost is what a job takes of its cluster and its storage. Figures has the cores that it uses.
+type Cost struct {
+	state                          protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_ReservedCores       float64                `protobuf:"fixed64,1,opt,name=reserved_cores,json=reservedCores"`
+	xxx_hidden_ReservedMemoryBytes int64                  `protobuf:"varint,2,opt,name=reserved_memory_bytes,json=reservedMemoryBytes"`
+	xxx_hidden_StoredBytes         int64                  `protobuf:"varint,3,opt,name=stored_bytes,json=storedBytes"`
+	unknownFields                  protoimpl.UnknownFields
+	sizeCache                      protoimpl.SizeCache
+}
+
+func (x *Cost) Reset() {
+	*x = Cost{}
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Cost) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Cost) ProtoMessage() {}
+
+func (x *Cost) ProtoReflect() protoreflect.Message {
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+func (x *Cost) GetReservedCores() float64 {
+	if x != nil {
+		return x.xxx_hidden_ReservedCores
+	}
+	return 0
+}
+
+func (x *Cost) GetReservedMemoryBytes() int64 {
+	if x != nil {
+		return x.xxx_hidden_ReservedMemoryBytes
+	}
+	return 0
+}
+
+func (x *Cost) GetStoredBytes() int64 {
+	if x != nil {
+		return x.xxx_hidden_StoredBytes
+	}
+	return 0
+}
+
+func (x *Cost) SetReservedCores(v float64) {
+	x.xxx_hidden_ReservedCores = v
+}
+
+func (x *Cost) SetReservedMemoryBytes(v int64) {
+	x.xxx_hidden_ReservedMemoryBytes = v
+}
+
+func (x *Cost) SetStoredBytes(v int64) {
+	x.xxx_hidden_StoredBytes = v
+}
+
+type Cost_builder struct {
+	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
+
+	// Cores that it reserves now. A quiet job can reserve less than its spec says.
+	ReservedCores float64
+	// Memory that it reserves.
+	ReservedMemoryBytes int64
+	// The size of its directory in the state storage. 0: not known.
+	StoredBytes int64
+}
+
+func (b0 Cost_builder) Build() *Cost {
+	m0 := &Cost{}
+	b, x := &b0, m0
+	_, _ = b, x
+	x.xxx_hidden_ReservedCores = b.ReservedCores
+	x.xxx_hidden_ReservedMemoryBytes = b.ReservedMemoryBytes
+	x.xxx_hidden_StoredBytes = b.StoredBytes
 	return m0
 }
 
@@ -8205,7 +8351,7 @@ type Home struct {
 
 func (x *Home) Reset() {
 	*x = Home{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8217,7 +8363,7 @@ func (x *Home) String() string {
 func (*Home) ProtoMessage() {}
 
 func (x *Home) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[49]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8366,7 +8512,7 @@ type Move struct {
 
 func (x *Move) Reset() {
 	*x = Move{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8378,7 +8524,7 @@ func (x *Move) String() string {
 func (*Move) ProtoMessage() {}
 
 func (x *Move) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[50]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8625,7 +8771,7 @@ type MoveStep struct {
 
 func (x *MoveStep) Reset() {
 	*x = MoveStep{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8637,7 +8783,7 @@ func (x *MoveStep) String() string {
 func (*MoveStep) ProtoMessage() {}
 
 func (x *MoveStep) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[51]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8719,7 +8865,7 @@ type SpecCheck struct {
 
 func (x *SpecCheck) Reset() {
 	*x = SpecCheck{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8731,7 +8877,7 @@ func (x *SpecCheck) String() string {
 func (*SpecCheck) ProtoMessage() {}
 
 func (x *SpecCheck) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[52]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8956,7 +9102,7 @@ type StateFiles struct {
 
 func (x *StateFiles) Reset() {
 	*x = StateFiles{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8968,7 +9114,7 @@ func (x *StateFiles) String() string {
 func (*StateFiles) ProtoMessage() {}
 
 func (x *StateFiles) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[53]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9053,7 +9199,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9065,7 +9211,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[54]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9296,7 +9442,7 @@ type Scrub struct {
 
 func (x *Scrub) Reset() {
 	*x = Scrub{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9308,7 +9454,7 @@ func (x *Scrub) String() string {
 func (*Scrub) ProtoMessage() {}
 
 func (x *Scrub) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[55]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9512,7 +9658,7 @@ type Damage struct {
 
 func (x *Damage) Reset() {
 	*x = Damage{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9524,7 +9670,7 @@ func (x *Damage) String() string {
 func (*Damage) ProtoMessage() {}
 
 func (x *Damage) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[56]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9614,7 +9760,7 @@ type Sign struct {
 
 func (x *Sign) Reset() {
 	*x = Sign{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9626,7 +9772,7 @@ func (x *Sign) String() string {
 func (*Sign) ProtoMessage() {}
 
 func (x *Sign) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[57]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9929,7 +10075,7 @@ type JobProgress struct {
 
 func (x *JobProgress) Reset() {
 	*x = JobProgress{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9941,7 +10087,7 @@ func (x *JobProgress) String() string {
 func (*JobProgress) ProtoMessage() {}
 
 func (x *JobProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[58]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10066,7 +10212,7 @@ type SnapshotResult struct {
 
 func (x *SnapshotResult) Reset() {
 	*x = SnapshotResult{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10078,7 +10224,7 @@ func (x *SnapshotResult) String() string {
 func (*SnapshotResult) ProtoMessage() {}
 
 func (x *SnapshotResult) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[59]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10193,7 +10339,7 @@ type StoredSnapshot struct {
 
 func (x *StoredSnapshot) Reset() {
 	*x = StoredSnapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10205,7 +10351,7 @@ func (x *StoredSnapshot) String() string {
 func (*StoredSnapshot) ProtoMessage() {}
 
 func (x *StoredSnapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[60]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10449,7 +10595,7 @@ type FlinkStatus struct {
 
 func (x *FlinkStatus) Reset() {
 	*x = FlinkStatus{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10461,7 +10607,7 @@ func (x *FlinkStatus) String() string {
 func (*FlinkStatus) ProtoMessage() {}
 
 func (x *FlinkStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[61]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10679,7 +10825,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10691,7 +10837,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[62]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10820,7 +10966,7 @@ type Restored struct {
 
 func (x *Restored) Reset() {
 	*x = Restored{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10832,7 +10978,7 @@ func (x *Restored) String() string {
 func (*Restored) ProtoMessage() {}
 
 func (x *Restored) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[63]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10910,7 +11056,7 @@ type Condition struct {
 
 func (x *Condition) Reset() {
 	*x = Condition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10922,7 +11068,7 @@ func (x *Condition) String() string {
 func (*Condition) ProtoMessage() {}
 
 func (x *Condition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[64]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11042,7 +11188,7 @@ type Transition struct {
 
 func (x *Transition) Reset() {
 	*x = Transition{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11054,7 +11200,7 @@ func (x *Transition) String() string {
 func (*Transition) ProtoMessage() {}
 
 func (x *Transition) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[65]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11212,7 +11358,7 @@ type Links struct {
 
 func (x *Links) Reset() {
 	*x = Links{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11224,7 +11370,7 @@ func (x *Links) String() string {
 func (*Links) ProtoMessage() {}
 
 func (x *Links) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[66]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11315,7 +11461,7 @@ type Nack struct {
 
 func (x *Nack) Reset() {
 	*x = Nack{}
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[67]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -11327,7 +11473,7 @@ func (x *Nack) String() string {
 func (*Nack) ProtoMessage() {}
 
 func (x *Nack) ProtoReflect() protoreflect.Message {
-	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[67]
+	mi := &file_waterwheel_flink_v1_job_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -11451,7 +11597,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xee\x10\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x87\x11\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -11499,7 +11645,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"connectors\x12\x18\n" +
 	"\astandby\x18' \x01(\bR\astandby\x12\x1a\n" +
 	"\boptimize\x18* \x01(\tR\boptimize\x12\x1b\n" +
-	"\tmax_delay\x18+ \x01(\tR\bmaxDelay\x129\n" +
+	"\tmax_delay\x18+ \x01(\tR\bmaxDelay\x12\x17\n" +
+	"\amin_cpu\x18, \x01(\tR\x06minCpu\x129\n" +
 	"\bfailover\x18$ \x01(\v2\x1d.waterwheel.flink.v1.FailoverR\bfailover\x12C\n" +
 	"\fstate_change\x18% \x01(\v2 .waterwheel.flink.v1.StateChangeR\vstateChange\x12'\n" +
 	"\x0fservice_account\x18& \x01(\tR\x0eserviceAccount\x12Y\n" +
@@ -11615,7 +11762,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05slots\x18\x03 \x01(\x05R\x05slots\x12\x12\n" +
 	"\x04disk\x18\x04 \x01(\tR\x04disk\"'\n" +
 	"\tStartFrom\x12\x1a\n" +
-	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\x98\x15\n" +
+	"\bsnapshot\x18\x01 \x01(\tR\bsnapshot\"\xc7\x15\n" +
 	"\tJobStatus\x12/\n" +
 	"\x13observed_generation\x18\x01 \x01(\x05R\x12observedGeneration\x12/\n" +
 	"\x13recorded_generation\x18\x02 \x01(\x05R\x12recordedGeneration\x12\x14\n" +
@@ -11677,7 +11824,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\vslots_known\x181 \x01(\bR\n" +
 	"slotsKnown\x123\n" +
 	"\x06claims\x18< \x01(\v2\x1b.waterwheel.flink.v1.ClaimsR\x06claims\x126\n" +
-	"\x06inputs\x18@ \x03(\v2\x1e.waterwheel.flink.v1.InputPastR\x06inputs\"\xc2\x02\n" +
+	"\x06inputs\x18@ \x03(\v2\x1e.waterwheel.flink.v1.InputPastR\x06inputs\x12-\n" +
+	"\x04cost\x18H \x01(\v2\x19.waterwheel.flink.v1.CostR\x04cost\"\xc2\x02\n" +
 	"\tInputPast\x12\x16\n" +
 	"\x06source\x18\x01 \x01(\tR\x06source\x12\x18\n" +
 	"\askipped\x18\x02 \x01(\x03R\askipped\x12\x16\n" +
@@ -11870,7 +12018,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05field\x18\x01 \x01(\tR\x05field\x12\x12\n" +
 	"\x04spec\x18\x02 \x01(\tR\x04spec\x12\x14\n" +
 	"\x05value\x18\x03 \x01(\tR\x05value\x12\x1a\n" +
-	"\bdecision\x18\x04 \x01(\x05R\bdecision\"\x9d\x03\n" +
+	"\bdecision\x18\x04 \x01(\x05R\bdecision\"\xbc\x03\n" +
 	"\aFigures\x12*\n" +
 	"\x02at\x18\x01 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x18\n" +
 	"\arecords\x18\x02 \x01(\x01R\arecords\x12\x10\n" +
@@ -11887,7 +12035,13 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"lagSeconds\x12 \n" +
 	"\flag_at_least\x18\f \x01(\bR\n" +
 	"lagAtLeast\x12!\n" +
-	"\fnew_restarts\x18\r \x01(\x05R\vnewRestarts\"\xe2\x01\n" +
+	"\fnew_restarts\x18\r \x01(\x05R\vnewRestarts\x12\x1d\n" +
+	"\n" +
+	"used_cores\x18\x0e \x01(\x01R\tusedCores\"\x84\x01\n" +
+	"\x04Cost\x12%\n" +
+	"\x0ereserved_cores\x18\x01 \x01(\x01R\rreservedCores\x122\n" +
+	"\x15reserved_memory_bytes\x18\x02 \x01(\x03R\x13reservedMemoryBytes\x12!\n" +
+	"\fstored_bytes\x18\x03 \x01(\x03R\vstoredBytes\"\xe2\x01\n" +
 	"\x04Home\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x129\n" +
 	"\n" +
@@ -12064,7 +12218,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x02at\x18\x04 \x01(\v2\x1a.google.protobuf.TimestampR\x02atB\xe1\x01\n" +
 	"\x17com.waterwheel.flink.v1B\bJobProtoP\x01ZIgithub.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1;flinkv1\xa2\x02\x03WFX\xaa\x02\x13Waterwheel.Flink.V1\xca\x02\x13Waterwheel\\Flink\\V1\xe2\x02\x1fWaterwheel\\Flink\\V1\\GPBMetadata\xea\x02\x15Waterwheel::Flink::V1\x92\x03\x02\b\x02b\beditionsp\xe8\a"
 
-var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 76)
+var file_waterwheel_flink_v1_job_proto_msgTypes = make([]protoimpl.MessageInfo, 77)
 var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*Job)(nil),                   // 0: waterwheel.flink.v1.Job
 	(*Metadata)(nil),              // 1: waterwheel.flink.v1.Metadata
@@ -12115,66 +12269,67 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*FieldChange)(nil),           // 46: waterwheel.flink.v1.FieldChange
 	(*Override)(nil),              // 47: waterwheel.flink.v1.Override
 	(*Figures)(nil),               // 48: waterwheel.flink.v1.Figures
-	(*Home)(nil),                  // 49: waterwheel.flink.v1.Home
-	(*Move)(nil),                  // 50: waterwheel.flink.v1.Move
-	(*MoveStep)(nil),              // 51: waterwheel.flink.v1.MoveStep
-	(*SpecCheck)(nil),             // 52: waterwheel.flink.v1.SpecCheck
-	(*StateFiles)(nil),            // 53: waterwheel.flink.v1.StateFiles
-	(*Inventory)(nil),             // 54: waterwheel.flink.v1.Inventory
-	(*Scrub)(nil),                 // 55: waterwheel.flink.v1.Scrub
-	(*Damage)(nil),                // 56: waterwheel.flink.v1.Damage
-	(*Sign)(nil),                  // 57: waterwheel.flink.v1.Sign
-	(*JobProgress)(nil),           // 58: waterwheel.flink.v1.JobProgress
-	(*SnapshotResult)(nil),        // 59: waterwheel.flink.v1.SnapshotResult
-	(*StoredSnapshot)(nil),        // 60: waterwheel.flink.v1.StoredSnapshot
-	(*FlinkStatus)(nil),           // 61: waterwheel.flink.v1.FlinkStatus
-	(*Snapshot)(nil),              // 62: waterwheel.flink.v1.Snapshot
-	(*Restored)(nil),              // 63: waterwheel.flink.v1.Restored
-	(*Condition)(nil),             // 64: waterwheel.flink.v1.Condition
-	(*Transition)(nil),            // 65: waterwheel.flink.v1.Transition
-	(*Links)(nil),                 // 66: waterwheel.flink.v1.Links
-	(*Nack)(nil),                  // 67: waterwheel.flink.v1.Nack
-	nil,                           // 68: waterwheel.flink.v1.Metadata.LabelsEntry
-	nil,                           // 69: waterwheel.flink.v1.Metadata.AnnotationsEntry
-	nil,                           // 70: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
-	nil,                           // 71: waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	nil,                           // 72: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
-	nil,                           // 73: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
-	nil,                           // 74: waterwheel.flink.v1.Placement.SelectorEntry
-	nil,                           // 75: waterwheel.flink.v1.Placement.PreferEntry
-	(*timestamppb.Timestamp)(nil), // 76: google.protobuf.Timestamp
-	(*structpb.Struct)(nil),       // 77: google.protobuf.Struct
-	(*durationpb.Duration)(nil),   // 78: google.protobuf.Duration
-	(*StateVerdict)(nil),          // 79: waterwheel.flink.v1.StateVerdict
-	(*History)(nil),               // 80: waterwheel.flink.v1.History
-	(*JobRequest)(nil),            // 81: waterwheel.flink.v1.JobRequest
+	(*Cost)(nil),                  // 49: waterwheel.flink.v1.Cost
+	(*Home)(nil),                  // 50: waterwheel.flink.v1.Home
+	(*Move)(nil),                  // 51: waterwheel.flink.v1.Move
+	(*MoveStep)(nil),              // 52: waterwheel.flink.v1.MoveStep
+	(*SpecCheck)(nil),             // 53: waterwheel.flink.v1.SpecCheck
+	(*StateFiles)(nil),            // 54: waterwheel.flink.v1.StateFiles
+	(*Inventory)(nil),             // 55: waterwheel.flink.v1.Inventory
+	(*Scrub)(nil),                 // 56: waterwheel.flink.v1.Scrub
+	(*Damage)(nil),                // 57: waterwheel.flink.v1.Damage
+	(*Sign)(nil),                  // 58: waterwheel.flink.v1.Sign
+	(*JobProgress)(nil),           // 59: waterwheel.flink.v1.JobProgress
+	(*SnapshotResult)(nil),        // 60: waterwheel.flink.v1.SnapshotResult
+	(*StoredSnapshot)(nil),        // 61: waterwheel.flink.v1.StoredSnapshot
+	(*FlinkStatus)(nil),           // 62: waterwheel.flink.v1.FlinkStatus
+	(*Snapshot)(nil),              // 63: waterwheel.flink.v1.Snapshot
+	(*Restored)(nil),              // 64: waterwheel.flink.v1.Restored
+	(*Condition)(nil),             // 65: waterwheel.flink.v1.Condition
+	(*Transition)(nil),            // 66: waterwheel.flink.v1.Transition
+	(*Links)(nil),                 // 67: waterwheel.flink.v1.Links
+	(*Nack)(nil),                  // 68: waterwheel.flink.v1.Nack
+	nil,                           // 69: waterwheel.flink.v1.Metadata.LabelsEntry
+	nil,                           // 70: waterwheel.flink.v1.Metadata.AnnotationsEntry
+	nil,                           // 71: waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	nil,                           // 72: waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	nil,                           // 73: waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	nil,                           // 74: waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	nil,                           // 75: waterwheel.flink.v1.Placement.SelectorEntry
+	nil,                           // 76: waterwheel.flink.v1.Placement.PreferEntry
+	(*timestamppb.Timestamp)(nil), // 77: google.protobuf.Timestamp
+	(*structpb.Struct)(nil),       // 78: google.protobuf.Struct
+	(*durationpb.Duration)(nil),   // 79: google.protobuf.Duration
+	(*StateVerdict)(nil),          // 80: waterwheel.flink.v1.StateVerdict
+	(*History)(nil),               // 81: waterwheel.flink.v1.History
+	(*JobRequest)(nil),            // 82: waterwheel.flink.v1.JobRequest
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
 	2,   // 1: waterwheel.flink.v1.Job.spec:type_name -> waterwheel.flink.v1.JobSpec
 	25,  // 2: waterwheel.flink.v1.Job.status:type_name -> waterwheel.flink.v1.JobStatus
-	68,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
-	76,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
-	76,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
-	69,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
+	69,  // 3: waterwheel.flink.v1.Metadata.labels:type_name -> waterwheel.flink.v1.Metadata.LabelsEntry
+	77,  // 4: waterwheel.flink.v1.Metadata.created_at:type_name -> google.protobuf.Timestamp
+	77,  // 5: waterwheel.flink.v1.Metadata.deleted_at:type_name -> google.protobuf.Timestamp
+	70,  // 6: waterwheel.flink.v1.Metadata.annotations:type_name -> waterwheel.flink.v1.Metadata.AnnotationsEntry
 	18,  // 7: waterwheel.flink.v1.JobSpec.jar:type_name -> waterwheel.flink.v1.Jar
 	20,  // 8: waterwheel.flink.v1.JobSpec.state_storage:type_name -> waterwheel.flink.v1.StateStorage
 	21,  // 9: waterwheel.flink.v1.JobSpec.checkpointing:type_name -> waterwheel.flink.v1.Checkpointing
 	22,  // 10: waterwheel.flink.v1.JobSpec.job_manager:type_name -> waterwheel.flink.v1.Resources
 	23,  // 11: waterwheel.flink.v1.JobSpec.task_manager:type_name -> waterwheel.flink.v1.TaskManager
-	70,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
+	71,  // 12: waterwheel.flink.v1.JobSpec.flink_configuration:type_name -> waterwheel.flink.v1.JobSpec.FlinkConfigurationEntry
 	24,  // 13: waterwheel.flink.v1.JobSpec.start_from:type_name -> waterwheel.flink.v1.StartFrom
 	17,  // 14: waterwheel.flink.v1.JobSpec.snapshots:type_name -> waterwheel.flink.v1.Snapshots
 	16,  // 15: waterwheel.flink.v1.JobSpec.placement:type_name -> waterwheel.flink.v1.Placement
 	8,   // 16: waterwheel.flink.v1.JobSpec.autoscale:type_name -> waterwheel.flink.v1.Autoscale
 	11,  // 17: waterwheel.flink.v1.JobSpec.healing:type_name -> waterwheel.flink.v1.Healing
 	5,   // 18: waterwheel.flink.v1.JobSpec.env:type_name -> waterwheel.flink.v1.Variable
-	71,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
-	77,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
+	72,  // 19: waterwheel.flink.v1.JobSpec.log_levels:type_name -> waterwheel.flink.v1.JobSpec.LogLevelsEntry
+	78,  // 20: waterwheel.flink.v1.JobSpec.pod_template:type_name -> google.protobuf.Struct
 	6,   // 21: waterwheel.flink.v1.JobSpec.files:type_name -> waterwheel.flink.v1.File
 	4,   // 22: waterwheel.flink.v1.JobSpec.failover:type_name -> waterwheel.flink.v1.Failover
 	3,   // 23: waterwheel.flink.v1.JobSpec.state_change:type_name -> waterwheel.flink.v1.StateChange
-	72,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
+	73,  // 24: waterwheel.flink.v1.JobSpec.secret_versions:type_name -> waterwheel.flink.v1.JobSpec.SecretVersionsEntry
 	7,   // 25: waterwheel.flink.v1.Variable.secret:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 26: waterwheel.flink.v1.Variable.config_map:type_name -> waterwheel.flink.v1.KeyOf
 	7,   // 27: waterwheel.flink.v1.File.secret:type_name -> waterwheel.flink.v1.KeyOf
@@ -12185,108 +12340,109 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	13,  // 32: waterwheel.flink.v1.HealingRule.set:type_name -> waterwheel.flink.v1.HealingValues
 	14,  // 33: waterwheel.flink.v1.HealingValues.job_manager:type_name -> waterwheel.flink.v1.ProcessMemory
 	14,  // 34: waterwheel.flink.v1.HealingValues.task_manager:type_name -> waterwheel.flink.v1.ProcessMemory
-	73,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
+	74,  // 35: waterwheel.flink.v1.HealingValues.flink_configuration:type_name -> waterwheel.flink.v1.HealingValues.FlinkConfigurationEntry
 	12,  // 36: waterwheel.flink.v1.HealingRules.rules:type_name -> waterwheel.flink.v1.HealingRule
-	74,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
-	75,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
+	75,  // 37: waterwheel.flink.v1.Placement.selector:type_name -> waterwheel.flink.v1.Placement.SelectorEntry
+	76,  // 38: waterwheel.flink.v1.Placement.prefer:type_name -> waterwheel.flink.v1.Placement.PreferEntry
 	19,  // 39: waterwheel.flink.v1.Jar.libraries:type_name -> waterwheel.flink.v1.Library
-	61,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
-	62,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
-	63,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
-	76,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
-	64,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
-	65,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
-	66,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
-	67,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
-	54,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
-	52,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
-	78,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
-	53,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
-	50,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
-	50,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
-	49,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
-	50,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
+	62,  // 40: waterwheel.flink.v1.JobStatus.flink:type_name -> waterwheel.flink.v1.FlinkStatus
+	63,  // 41: waterwheel.flink.v1.JobStatus.snapshot:type_name -> waterwheel.flink.v1.Snapshot
+	64,  // 42: waterwheel.flink.v1.JobStatus.restored:type_name -> waterwheel.flink.v1.Restored
+	77,  // 43: waterwheel.flink.v1.JobStatus.as_of:type_name -> google.protobuf.Timestamp
+	65,  // 44: waterwheel.flink.v1.JobStatus.conditions:type_name -> waterwheel.flink.v1.Condition
+	66,  // 45: waterwheel.flink.v1.JobStatus.transitions:type_name -> waterwheel.flink.v1.Transition
+	67,  // 46: waterwheel.flink.v1.JobStatus.links:type_name -> waterwheel.flink.v1.Links
+	68,  // 47: waterwheel.flink.v1.JobStatus.nack:type_name -> waterwheel.flink.v1.Nack
+	55,  // 48: waterwheel.flink.v1.JobStatus.inventory:type_name -> waterwheel.flink.v1.Inventory
+	53,  // 49: waterwheel.flink.v1.JobStatus.check:type_name -> waterwheel.flink.v1.SpecCheck
+	79,  // 50: waterwheel.flink.v1.JobStatus.last_outage:type_name -> google.protobuf.Duration
+	54,  // 51: waterwheel.flink.v1.JobStatus.state_files:type_name -> waterwheel.flink.v1.StateFiles
+	51,  // 52: waterwheel.flink.v1.JobStatus.move:type_name -> waterwheel.flink.v1.Move
+	51,  // 53: waterwheel.flink.v1.JobStatus.earlier_moves:type_name -> waterwheel.flink.v1.Move
+	50,  // 54: waterwheel.flink.v1.JobStatus.homes:type_name -> waterwheel.flink.v1.Home
+	51,  // 55: waterwheel.flink.v1.JobStatus.trial:type_name -> waterwheel.flink.v1.Move
 	48,  // 56: waterwheel.flink.v1.JobStatus.figures:type_name -> waterwheel.flink.v1.Figures
 	45,  // 57: waterwheel.flink.v1.JobStatus.decisions:type_name -> waterwheel.flink.v1.Decision
 	47,  // 58: waterwheel.flink.v1.JobStatus.overrides:type_name -> waterwheel.flink.v1.Override
-	76,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
+	77,  // 59: waterwheel.flink.v1.JobStatus.decisions_paused_until:type_name -> google.protobuf.Timestamp
 	43,  // 60: waterwheel.flink.v1.JobStatus.summary:type_name -> waterwheel.flink.v1.Summary
 	39,  // 61: waterwheel.flink.v1.JobStatus.fence:type_name -> waterwheel.flink.v1.Fence
 	42,  // 62: waterwheel.flink.v1.JobStatus.failover:type_name -> waterwheel.flink.v1.FailoverStatus
 	38,  // 63: waterwheel.flink.v1.JobStatus.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	79,  // 64: waterwheel.flink.v1.JobStatus.verdict:type_name -> waterwheel.flink.v1.StateVerdict
+	80,  // 64: waterwheel.flink.v1.JobStatus.verdict:type_name -> waterwheel.flink.v1.StateVerdict
 	36,  // 65: waterwheel.flink.v1.JobStatus.explanation:type_name -> waterwheel.flink.v1.Explanation
 	35,  // 66: waterwheel.flink.v1.JobStatus.outdated:type_name -> waterwheel.flink.v1.Outdated
 	33,  // 67: waterwheel.flink.v1.JobStatus.replay:type_name -> waterwheel.flink.v1.ReplayStatus
 	31,  // 68: waterwheel.flink.v1.JobStatus.findings:type_name -> waterwheel.flink.v1.Finding
 	32,  // 69: waterwheel.flink.v1.JobStatus.task_limit:type_name -> waterwheel.flink.v1.TaskLimit
 	30,  // 70: waterwheel.flink.v1.JobStatus.sources:type_name -> waterwheel.flink.v1.Source
-	76,  // 71: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
-	80,  // 72: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
-	81,  // 73: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
+	77,  // 71: waterwheel.flink.v1.JobStatus.read_anew_at:type_name -> google.protobuf.Timestamp
+	81,  // 72: waterwheel.flink.v1.JobStatus.history:type_name -> waterwheel.flink.v1.History
+	82,  // 73: waterwheel.flink.v1.JobStatus.requests:type_name -> waterwheel.flink.v1.JobRequest
 	27,  // 74: waterwheel.flink.v1.JobStatus.slots:type_name -> waterwheel.flink.v1.Slot
 	28,  // 75: waterwheel.flink.v1.JobStatus.claims:type_name -> waterwheel.flink.v1.Claims
 	26,  // 76: waterwheel.flink.v1.JobStatus.inputs:type_name -> waterwheel.flink.v1.InputPast
-	76,  // 77: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
-	29,  // 78: waterwheel.flink.v1.Claims.all:type_name -> waterwheel.flink.v1.Claim
-	76,  // 79: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
-	76,  // 80: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
-	34,  // 81: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
-	76,  // 82: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
-	76,  // 83: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
-	37,  // 84: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
-	44,  // 85: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
-	76,  // 86: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
-	76,  // 87: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
-	41,  // 88: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
-	40,  // 89: waterwheel.flink.v1.Fence.outputs:type_name -> waterwheel.flink.v1.Output
-	76,  // 90: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
-	44,  // 91: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
-	37,  // 92: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
-	3,   // 93: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	76,  // 94: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	46,  // 95: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	76,  // 96: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	76,  // 97: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	76,  // 98: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	76,  // 99: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	78,  // 100: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	76,  // 101: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	76,  // 102: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	78,  // 103: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	51,  // 104: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	76,  // 105: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	76,  // 106: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	38,  // 107: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	79,  // 108: waterwheel.flink.v1.SpecCheck.verdict:type_name -> waterwheel.flink.v1.StateVerdict
-	76,  // 109: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	60,  // 110: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	59,  // 111: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	57,  // 112: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	55,  // 113: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	76,  // 114: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	56,  // 115: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	76,  // 116: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	76,  // 117: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	78,  // 118: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	78,  // 119: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	78,  // 120: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	58,  // 121: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	78,  // 122: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	78,  // 123: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	78,  // 124: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	76,  // 125: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	56,  // 126: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	76,  // 127: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	76,  // 128: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	76,  // 129: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	76,  // 130: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	76,  // 131: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	132, // [132:132] is the sub-list for method output_type
-	132, // [132:132] is the sub-list for method input_type
-	132, // [132:132] is the sub-list for extension type_name
-	132, // [132:132] is the sub-list for extension extendee
-	0,   // [0:132] is the sub-list for field type_name
+	49,  // 77: waterwheel.flink.v1.JobStatus.cost:type_name -> waterwheel.flink.v1.Cost
+	77,  // 78: waterwheel.flink.v1.Slot.left_at:type_name -> google.protobuf.Timestamp
+	29,  // 79: waterwheel.flink.v1.Claims.all:type_name -> waterwheel.flink.v1.Claim
+	77,  // 80: waterwheel.flink.v1.Finding.since:type_name -> google.protobuf.Timestamp
+	77,  // 81: waterwheel.flink.v1.Finding.watermark:type_name -> google.protobuf.Timestamp
+	34,  // 82: waterwheel.flink.v1.ReplayStatus.progress:type_name -> waterwheel.flink.v1.ReplayProgress
+	77,  // 83: waterwheel.flink.v1.ReplayProgress.began_at:type_name -> google.protobuf.Timestamp
+	77,  // 84: waterwheel.flink.v1.ReplayProgress.caught_up_at:type_name -> google.protobuf.Timestamp
+	37,  // 85: waterwheel.flink.v1.Explanation.cause:type_name -> waterwheel.flink.v1.Cause
+	44,  // 86: waterwheel.flink.v1.Explanation.remedies:type_name -> waterwheel.flink.v1.Remedy
+	77,  // 87: waterwheel.flink.v1.Explanation.failing_since:type_name -> google.protobuf.Timestamp
+	77,  // 88: waterwheel.flink.v1.Explanation.retry_at:type_name -> google.protobuf.Timestamp
+	41,  // 89: waterwheel.flink.v1.Fence.sinks:type_name -> waterwheel.flink.v1.SinkLimit
+	40,  // 90: waterwheel.flink.v1.Fence.outputs:type_name -> waterwheel.flink.v1.Output
+	77,  // 91: waterwheel.flink.v1.Summary.since:type_name -> google.protobuf.Timestamp
+	44,  // 92: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
+	37,  // 93: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
+	3,   // 94: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
+	77,  // 95: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	46,  // 96: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	77,  // 97: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	77,  // 98: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	77,  // 99: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	77,  // 100: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	79,  // 101: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	77,  // 102: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	77,  // 103: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	79,  // 104: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	52,  // 105: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	77,  // 106: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	77,  // 107: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	38,  // 108: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	80,  // 109: waterwheel.flink.v1.SpecCheck.verdict:type_name -> waterwheel.flink.v1.StateVerdict
+	77,  // 110: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	61,  // 111: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	60,  // 112: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	58,  // 113: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	56,  // 114: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	77,  // 115: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	57,  // 116: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	77,  // 117: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	77,  // 118: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	79,  // 119: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	79,  // 120: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	79,  // 121: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	59,  // 122: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	79,  // 123: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	79,  // 124: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	79,  // 125: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	77,  // 126: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	57,  // 127: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	77,  // 128: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	77,  // 129: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	77,  // 130: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	77,  // 131: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	77,  // 132: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	133, // [133:133] is the sub-list for method output_type
+	133, // [133:133] is the sub-list for method input_type
+	133, // [133:133] is the sub-list for extension type_name
+	133, // [133:133] is the sub-list for extension extendee
+	0,   // [0:133] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }
@@ -12302,7 +12458,7 @@ func file_waterwheel_flink_v1_job_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_waterwheel_flink_v1_job_proto_rawDesc), len(file_waterwheel_flink_v1_job_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   76,
+			NumMessages:   77,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
