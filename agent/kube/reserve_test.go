@@ -8,12 +8,16 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 func quietLaunch() flink.Launch {
 	l := launchOf(uid(1), 1)
+	l.Spec.Parallelism = 1
+	l.Spec.TaskManager.CPU = "0.5"
 	l.Annotations = map[string]string{flink.MinCPUAnnotation: "0.05"}
 	return l
 }
@@ -43,12 +47,26 @@ func (a *agent) seesReservation(run flink.Run, least int64, obstacle string) {
 	})
 }
 
+func (c *cluster) allowResize() {
+	c.t.Helper()
+	const rule = `[{"op": "add", "path": "/rules/-", "value": {"apiGroups": [""], "resources": ["pods/resize"], "verbs": ["patch"]}}]`
+	if _, err := c.admin.RbacV1().Roles(c.namespace).Patch(c.t.Context(), agentUser, types.JSONPatchType, []byte(rule), metav1.PatchOptions{}); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
 func TestTheCPUOfARunIsLoweredAndRaisedInItsPods(t *testing.T) {
 	c, l := newCluster(t), quietLaunch()
 	a := c.agent(c.config())
 	a.ensure(l)
 	c.requests(l.Run, "500m")
 	a.seesReservation(l.Run, 50, "")
+	if err := a.Reserve(t.Context(), l.Run.UID, l.Run); err == nil {
+		t.Fatal("an agent without the permission has resized pods")
+	}
+	a.seesReservation(l.Run, 50, "permission for pods/resize")
+
+	c.allowResize()
 	for _, step := range []struct {
 		lowered flink.Run
 		want    string

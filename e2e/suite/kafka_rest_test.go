@@ -105,3 +105,27 @@ INSERT INTO closed SELECT n FROM ended;`
 	})
 	j.WaitRest(t, restInterval)
 }
+
+// A witness must not take the rest of a job for a lack of checkpoints.
+func TestKafkaFailoverDuringARest(t *testing.T) {
+	j := newQuietJob(t)
+	j.Start(t)
+	j.copiesARow(t)
+	before := j.WaitRest(t, restInterval)
+	heal := j.env.Partition(t, j.env.Clusters[0])
+	framework.Pause(t, silence)
+	waitWitness(t, j.env, j.Job, "still running, last sign ")
+	if now := j.Flink(t); now.Latest != before.Latest {
+		t.Fatalf("the rest has ended: %+v", now)
+	}
+	uncordon := failOver(t, j.env, j.Job, before)
+	j.copiesARow(t)
+	heal()
+	uncordon()
+
+	j.WaitRest(t, restInterval)
+	j.Spec.Parallelism = 2
+	j.Apply(t)
+	j.Wait(t, "rescaled", func(o framework.Object) bool { return o.Ready() && o.Status.Flink.Parallelism == 2 })
+	j.copiesARow(t)
+}
