@@ -12,7 +12,7 @@ type Observed struct {
 	Room  Room
 	Hold  *Hold // nil: none
 	Turn  Turn
-	// OthersStartFirst is set if the job has to wait before it begins a run. See Room.Starts.
+	// OthersStartFirst is set if the job has to wait before it begins a run. See Room.Cores.
 	OthersStartFirst bool `json:",omitzero"`
 	// WindowOpens is when the cluster's owner next allows what can wait; zero: now.
 	WindowOpens time.Time `json:",omitzero"`
@@ -56,8 +56,8 @@ type Room struct {
 	Place       string // where runs of this job are made: the namespace of its tenant; empty: a host, which has one place alone
 	Gives       string // short fingerprint of what a run that is made now gets from this place: images, state root, settings; empty: not known
 
-	// Starts is how many runs the place can bring up at once; 0: any number.
-	Starts int `json:",omitzero"`
+	// Cores are those that all runs of the place share, so that their starts take turns; 0: they need not.
+	Cores int `json:",omitzero"`
 
 	Pods  PodRoom
 	Disks Disks `json:",omitzero"`

@@ -161,7 +161,8 @@ func (r *Runtime) resize(ctx context.Context, uid string, c podCPU, isLowered bo
 	patch := fmt.Sprintf(`{"spec":{"containers":[{"name":%q,"resources":{"requests":{"cpu":"%dm"}}}]}}`, mainContainer(c.pod), want)
 	pods := r.client.CoreV1().Pods(c.pod.Namespace)
 	_, err := pods.Patch(ctx, c.pod.Name, types.StrategicMergePatchType, []byte(patch), metav1.PatchOptions{}, "resize")
-	if isRefused := apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsNotFound(err); isRefused {
+	isRefused := apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsNotFound(err)
+	if isRefused && isLowered { // a raise can also meet a pod that has just gone
 		r.resizeRefusals.put(uid, limited(err.Error()))
 	}
 	if err != nil {

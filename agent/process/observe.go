@@ -34,7 +34,7 @@ func (r *Runtime) Observe(ctx context.Context, uid string) ([]flink.RunObserved,
 	}
 	r.mu.Lock()
 	all, err := r.look(fresh)
-	room := flink.Room{MemoryTotal: r.cfg.MemoryTotal, Gives: r.cfg.gives(), Starts: max(2, runtime.NumCPU())}
+	room := flink.Room{MemoryTotal: r.cfg.MemoryTotal, Gives: r.cfg.gives(), Cores: max(2, runtime.NumCPU())}
 	room.Equipment.Settings = room.Gives
 	if err == nil {
 		room.MemoryUsed = r.used(all, "")

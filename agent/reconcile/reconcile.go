@@ -266,7 +266,7 @@ func (r *Reconciler) pass(ctx context.Context, j *job) (next time.Time, known bo
 	excused := rec.Memory.Excused(seen)
 	memory := r.tuned(order, excused, rec.Memory)
 	p := plan.Next(order, seen, memory, time.Now())
-	if atOnce := seen.Room.Starts; atOnce > 0 && beginsRun(memory, p) && !r.starts.take(j.uid, order.Priority(), atOnce, time.Now()) {
+	if cores := seen.Room.Cores; cores > 0 && beginsRun(memory, p) && !r.starts.take(j.uid, order.Priority(), cores, time.Now()) {
 		seen.OthersStartFirst = true
 		p = plan.Next(order, seen, memory, time.Now())
 	}

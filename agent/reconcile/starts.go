@@ -9,16 +9,19 @@ import (
 )
 
 const (
-	// startHolds is how long a start keeps others waiting. A longer one hangs, or waits for its storage, and needs little CPU.
-	startHolds = 45 * time.Second
+	// startHolds is how long a start with a core of its own keeps others waiting. A longer one hangs, or waits for its storage.
+	startHolds = 35 * time.Second
+	// startsPerCore is the most that a core carries.
+	startsPerCore = 4
 	// othersNoticeIn is how long jobs that have failed together take to ask for their turn.
 	othersNoticeIn = 3 * time.Second
 )
 
 // starts lets only so many jobs start at once, the highest priority first. The zero value is ready, and all of it can be lost.
 type starts struct {
-	mu sync.Mutex
-	of map[string]start // by uid; it has each job
+	mu    sync.Mutex
+	of    map[string]start // by uid; it has each job
+	crowd int              // the most jobs that have waited or started at once, since none did
 }
 
 type start struct {
@@ -27,14 +30,23 @@ type start struct {
 	beganAt    time.Time // zero: it does not start
 }
 
-// take reports whether a job may begin a run now. If not, it waits in line until its next set without waits.
-func (s *starts) take(uid string, priority int32, atOnce int, now time.Time) bool {
+// findLimits lets about half of a crowd start at once. Jobs that run again take CPU from those that start, so many small turns would
+// bring the last job back much later.
+func (s *starts) findLimits(cores int) (atOnce int, holds time.Duration) {
+	atOnce = min(max(s.crowd/2+1, cores), startsPerCore*cores)
+	return atOnce, startHolds * time.Duration(atOnce) / time.Duration(cores)
+}
+
+// take reports whether a job may begin a run now. If not, it waits in line until a pass decides something else for it.
+func (s *starts) take(uid string, priority int32, cores int, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	own := start{priority: priority, waitsSince: cmp.Or(s.of[uid].waitsSince, now)}
+	s.put(uid, own)
+	atOnce, holds := s.findLimits(cores)
 	ahead := 0
 	for other, o := range s.of {
-		isStarting := !o.beganAt.IsZero() && now.Sub(o.beganAt) < startHolds
+		isStarting := !o.beganAt.IsZero() && now.Sub(o.beganAt) < holds
 		comesFirst := cmp.Or(cmp.Compare(own.priority, o.priority), o.waitsSince.Compare(own.waitsSince), cmp.Compare(other, uid)) < 0
 		mayAskSoon := o.priority > own.priority && now.Sub(own.waitsSince) < othersNoticeIn
 		if other != uid && (isStarting || mayAskSoon || comesFirst && !o.waitsSince.IsZero()) {
@@ -42,9 +54,8 @@ func (s *starts) take(uid string, priority int32, atOnce int, now time.Time) boo
 		}
 	}
 	if ahead < atOnce {
-		own = start{priority: priority, beganAt: now}
+		s.put(uid, start{priority: priority, beganAt: now})
 	}
-	s.put(uid, own)
 	return ahead < atOnce
 }
 
@@ -65,12 +76,29 @@ func (s *starts) put(uid string, own start) {
 	if s.of == nil {
 		s.of = map[string]start{}
 	}
+	before := s.of[uid]
 	s.of[uid] = own
+	if before.isDown() == own.isDown() {
+		return
+	}
+	down := 0
+	for _, o := range s.of {
+		if o.isDown() {
+			down++
+		}
+	}
+	s.crowd = max(s.crowd, down)
+	if down == 0 {
+		s.crowd = 0
+	}
 }
+
+func (s start) isDown() bool { return !s.waitsSince.IsZero() || !s.beganAt.IsZero() }
 
 func (s *starts) forget(uid string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.put(uid, start{})
 	delete(s.of, uid)
 }
 

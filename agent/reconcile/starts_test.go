@@ -9,7 +9,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
-// line is a host that starts two jobs at once. The name of each job ends with its priority.
+// line is a host with two cores. The name of each job ends with its priority.
 type line struct {
 	starts
 
@@ -43,11 +43,27 @@ func TestJobsThatFailTogetherStartInTheOrderOfTheirPriority(t *testing.T) {
 	all := []string{"a0", "b0", "c1", "d2", "e3"}
 	l := newLine(all...)
 	l.wantStarts(t, 0, all, "d2", "e3")
-	l.wantStarts(t, 10*time.Second, all[:3])
-	l.runs("e3")
 	l.wantStarts(t, time.Second, all[:3], "c1")
-	l.runs("d2")
+	l.wantStarts(t, 10*time.Second, all[:2])
+	l.runs("e3")
 	l.wantStarts(t, time.Second, []string{"b0", "a0"}, "a0")
+}
+
+func TestACoreCarriesOnlySoManyStarts(t *testing.T) {
+	l, began := newLine(), 0
+	for i := range 100 {
+		if l.take(fmt.Sprint(i), 0, 2, l.now) {
+			began++
+		}
+	}
+	for i := range 100 {
+		if job := fmt.Sprint(i); l.of[job].beganAt.IsZero() && l.take(job, 0, 2, l.now) {
+			began++
+		}
+	}
+	if began != 2*startsPerCore {
+		t.Errorf("%d of 100 jobs start at once on two cores", began)
+	}
 }
 
 func TestAStartThatHangsHoldsUpNoOtherForLong(t *testing.T) {

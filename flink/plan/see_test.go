@@ -24,7 +24,6 @@ func (w *world) observe() flink.Observed {
 	}
 	ob.Turn = w.turn
 	ob.OthersStartFirst = w.othersStart
-	ob.Room.Starts = 2
 	if w.registry.on {
 		ob.Room.Defaults = &flink.Defaults{Images: map[string]string{"2.3": defaultImage}}
 	}

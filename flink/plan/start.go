@@ -31,7 +31,7 @@ func tellImpossible(p *pass, _ *RunRecord) *Plan {
 	return p.impossible()
 }
 
-const othersStartFirst = "Other jobs start first. The agent starts %d at once, those with the highest spec.priority first"
+const othersStartFirst = "Other jobs start first. They take turns on this host, by their spec.priority"
 
 // startNext makes the next run, if there is room for it and it is known where it starts from.
 func startNext(p *pass, _ *RunRecord) *Plan {
@@ -46,7 +46,7 @@ func startNext(p *pass, _ *RunRecord) *Plan {
 		return pl
 	}
 	if p.seen.OthersStartFirst {
-		about, st := ownWords(othersStartFirst, p.seen.Room.Starts), flink.Starting
+		about, st := ownWords(othersStartFirst), flink.Starting
 		if p.m.Current == nil {
 			st = flink.Pending
 		}

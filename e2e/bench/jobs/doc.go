@@ -11,7 +11,7 @@
 //	stateless       edit, drain, rescale up and back; -events also offers the kill and the frozen node
 //	state-NMiB      the same with state, one part for each size of -state
 //	state-eebb9ee4  the same with the largest size, in that release
-//	released        the edit in release eebb9ee4; -events asks for its other events
+//	released        the edit in release eebb9ee4, or in that of -released; -events asks for its other events
 //	moves           a cold edit and a move, once each; only this part starts a second cluster
 //
 // TestRequests counts the requests of an idle job to S3 for each checkpoint. TestBill prints the month of three jobs with the

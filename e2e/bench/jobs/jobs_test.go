@@ -31,6 +31,7 @@ var (
 	updates = flag.Int("updates", 100, "how many keys of the state change each second")
 	memory  = flag.String("memory", "", "memory of a TaskManager with state, such as 2Gi; default: that of a job")
 	logs    = flag.String("logs", "", "directory for all logs after each event")
+	peer    = flag.String("released", released, "commit of the part released")
 	chosen  *regexp.Regexp
 	sizes   = []int{8, largeMiB}
 
@@ -85,7 +86,7 @@ func parts() []part {
 	round := []event{nothing, edit, jobManagerKilled, rescale, rescaleBack, taskManagerEvicted, jobManagerEvicted, nodeFrozen}
 	// The job starts with its pods spread over the nodes, and after a frozen node only a new run spreads them again.
 	withStandby := slices.Repeat([]event{edit, jobManagerKilled, nodeFrozen}, *rounds)[1:]
-	ofRelease := part{name: "released", release: released, events: slices.Repeat([]event{edit}, *rounds)}
+	ofRelease := part{name: "released", release: *peer, events: slices.Repeat([]event{edit}, *rounds)}
 	if chosen != nil {
 		ofRelease.drains, ofRelease.events = drains, slices.Repeat(round, *rounds)
 	}
