@@ -181,7 +181,7 @@ func (k Kubernetes) rights(ctx context.Context, namespace string, want []Right) 
 	case err != nil:
 		return Finding{Fail, what, "cannot be read: " + reason(err), "see the check of the API server"}
 	case len(missing) == 1 && missing[0].Resource == "pods/resize":
-		return Finding{Warn, what, "the agent may not resize pods, so quiet jobs keep all their CPU", "upgrade the chart, or allow patch on pods/resize"}
+		return Finding{Warn, what, "the agent may not resize pods, so quiet jobs keep all their CPU", "set flink.resizePods=true in the chart"}
 	case len(missing) > 0:
 		return Finding{
 			Fail, what, fmt.Sprintf("the agent may not %s", list(missing)),

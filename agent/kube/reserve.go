@@ -22,7 +22,7 @@ const (
 	cpuHasQuota  = "a resource quota counts the namespace's requests of CPU, and could refuse to give it back"
 	cpuIsFixed   = "the run began without spec.minCpu, or the cluster has a LimitRange for CPU, a quota for it or a cpuLimitFactor"
 	cpuIsOthers  = "something else in the cluster sets the CPU of its pods"
-	cpuIsRefused = "Kubernetes does not resize its pods. That needs version 1.33, and the agent's permission for pods/resize: "
+	cpuIsRefused = "Kubernetes does not resize its pods. That needs version 1.33, and the agent's permission for pods/resize, by flink.resizePods of its chart: "
 )
 
 // refusalLasts is how long a refused resize is not tried again.

@@ -88,6 +88,8 @@ flink:
   # CPU limit of a process, as a multiple of its request. auto: the request, but at least two cores, unless a quota or a LimitRange
   # of the namespace bounds CPU limits.
   cpuLimitFactor: auto
+  # Lets the agent lower the CPU that quiet jobs reserve. auto: with crd.create, since the admin of a namespace cannot grant that.
+  resizePods: auto
   # For how long an evicted pod of a job may work on: 30 to 1800. On spot nodes, set it to their notice. Changes apply to new runs.
   evictionGraceSeconds: 300
   # Local disks of TaskManagers. Changes apply to new runs.

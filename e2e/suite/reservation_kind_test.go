@@ -16,6 +16,11 @@ import (
 // A job that names no CPU gives it back while it is quiet, also without the hub. It gets it again while other processes use all cores.
 func TestKafkaReservationFollowsTheUse(t *testing.T) {
 	env := setup(t)
+	setFactor := func(factor any) {
+		kube.UpgradeAgent(t, env.Clusters[0], map[string]any{"flink": map[string]any{"cpuLimitFactor": factor}})
+	}
+	t.Cleanup(func() { setFactor(30) }) // for the tiny requests of the other scenarios
+	setFactor("auto")
 	broker := startKafka(t, env, kafka.Options{Topics: []string{"in", "out"}})
 	job, out := broker.NewJob(t, env, "in", "out"), broker.Consume(t, "out")
 	job.Spec.Sizing = ""

@@ -40,7 +40,13 @@ metadata:
   namespace: {{ $ns | quote }}
   labels: {{- $labels | nindent 4 }}
 rules:
-  {{- $.Files.Get "files/rules/agent-tenant.yaml" | nindent 2 }}
+  {{- $rules := $.Files.Get "files/rules/agent-tenant.yaml" }}
+  {{- /* The admin of a namespace may not resize pods, so cannot grant that. Whoever creates the CRD can. */}}
+  {{- $resizes := toString $.Values.flink.resizePods }}
+  {{- if or (eq $resizes "false") (and (ne $resizes "true") (not $.Values.crd.create)) }}
+  {{- $rules = regexReplaceAll "(?m)^#.*\\n.*\\n  resources: \\[pods/resize\\]\\n.*\\n" $rules "" }}
+  {{- end }}
+  {{- $rules | nindent 2 }}
   {{- if ($.Values.inspect).logs }}
   # for `waterwheel logs`, only with inspect.logs; the agent reads only the pods of its jobs
   - apiGroups: [""]
