@@ -258,6 +258,9 @@ func decisionEntry(d flink.Decision) Entry {
 	switch d.By {
 	case flink.ByAutoscale:
 		kind, who = Scaling, "Autoscaling"
+	case flink.ByUse:
+		kind = Scaling
+		who = "The agent"
 	case flink.ByHealing:
 	default:
 		who = "The agent of the job's last cluster"
@@ -272,6 +275,8 @@ func decisionEntry(d flink.Decision) Entry {
 		did, tone = "stopped the job", Critical
 	case d.Outcome == flink.Advised && len(changes) > 0:
 		did, tone = "advised to change "+strings.Join(changes, ", and "), Warning
+	case len(changes) == 0 && d.By == flink.ByUse:
+		did = "could not change the CPU that the job reserves"
 	case len(changes) == 0:
 		did, tone = "found a problem, and changed nothing", Warning
 	case d.Outcome == flink.Trying:
