@@ -206,7 +206,7 @@ func TestAJobKeepsItsStateUntilTheChoiceOfAFailoverHasSaved(t *testing.T) {
 		s.succeeds("restart clicks --from " + older)
 		s.startAgent("south")
 		s.wait(2 * settle)
-		s.says("Generation 1 keeps running")
+		s.says("Generation 1 runs again")
 		if from := s.startedFrom(); from.Path != newest {
 			s.breaks(newestState, "the job has started from %q, want %s", from.Path, newest)
 		}

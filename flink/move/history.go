@@ -113,9 +113,12 @@ func (f *failover) choose(d *draft, from, who string) {
 // followChoice is for a failover that asks its target again. A choice that has ended is dropped, and one that the job could not
 // start from is shown as open.
 func (f *failover) followChoice(d *draft) {
-	switch last := history.Last(d.job.History, flink.Intent.IsRestart); {
+	last := history.Last(d.job.History, flink.Intent.IsRestart)
+	// A target without its record cannot tell what came of the choice, but the next list shows whether the job has saved since.
+	listWillTell := last.Outcome == flink.IntentNotKnown && last.From == f.Chosen && f.ChoiceGivenIn > 0 && f.Below != ""
+	switch {
 	case f.Chosen == "" || last.IsOpen():
-	case last.HasEnded() && (last.From == f.Chosen || last == history.LastStart(d.job.History)):
+	case last.HasEnded() && !listWillTell && (last.From == f.Chosen || last == history.LastStart(d.job.History)):
 		f.Chosen = ""
 	default:
 		f.choose(d, f.Chosen, last.Who)
