@@ -8,7 +8,7 @@ import (
 // MinCPUAnnotation has the job's spec.minCpu, which the spec of an order lacks.
 const MinCPUAnnotation = "waterwheel.dev/min-cpu"
 
-// defaultMinCPU is about twice what a process of an idle job uses.
+// defaultMinCPU is about what a process of an idle job uses.
 const defaultMinCPU = "0.05"
 
 // ByUse has decided how much CPU a job reserves. Such a decision changes no field of the spec, and needs no new run.

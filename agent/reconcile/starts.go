@@ -49,7 +49,8 @@ func (s *starts) take(uid string, priority int32, cores int, now time.Time) bool
 		isStarting := !o.beganAt.IsZero() && now.Sub(o.beganAt) < holds
 		comesFirst := cmp.Or(cmp.Compare(own.priority, o.priority), o.waitsSince.Compare(own.waitsSince), cmp.Compare(other, uid)) < 0
 		mayAskSoon := o.priority > own.priority && now.Sub(own.waitsSince) < othersNoticeIn
-		if other != uid && (isStarting || mayAskSoon || comesFirst && !o.waitsSince.IsZero()) {
+		waitsAhead := comesFirst && !o.waitsSince.IsZero()
+		if isAhead := isStarting || mayAskSoon || waitsAhead; isAhead && other != uid {
 			ahead++
 		}
 	}
