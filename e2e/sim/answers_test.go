@@ -238,6 +238,12 @@ func (r *request) isIn(text, words string) bool {
 	})
 }
 
+// hasLeft reports whether a spec has dropped a consent. A replay outlasts its field.
+func (r *request) hasLeft(spec flink.Spec) bool {
+	outlasts := r.consent.State == flink.StateReplay && spec.StateChange.ID == ""
+	return r.wasInSpec && r.consent != consentOf(spec) && !outlasts
+}
+
 func (s *scenario) readSpec() {
 	st, spec := s.job.GetStatus(), s.spec()
 	s.oracle.with(func() {
@@ -250,8 +256,7 @@ func (s *scenario) readSpec() {
 	})
 	s.endRequests("has left the spec", func(r *request) bool {
 		if r.setting == nil {
-			outlasts := r.consent.State == flink.StateReplay && spec.StateChange.ID == ""
-			return r.wasInSpec && r.consent != consentOf(spec) && !outlasts
+			return r.hasLeft(spec)
 		}
 		isDeclared := r.setting(spec) || s.git != nil && r.setting(s.git.spec)
 		mayStillRun := r.allows == emptyStart && !st.GetSummary().GetUpToDate() // a stateless version runs until the next one does

@@ -173,7 +173,7 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 	}
 	isNewest := version(spec) == version(s.spec()) // a return to an earlier version brings no consent along
 	spec.AllowNonRestoredState = isNewest && s.spec().AllowNonRestoredState
-	hasConsent := isNewest && s.hasOpen(func(r *request) bool { return r.wasInSpec })
+	hasConsent := isNewest && s.hasOpen(func(r *request) bool { return r.wasInSpec && !r.hasLeft(s.spec()) })
 	return sim.RestoreError(spec, state) == nil && (hasConsent || !needsConsent(spec, state))
 }
 

@@ -186,6 +186,12 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(223318346),
 		// The last good version is stateless and cannot take the state of a failed one. The user rolls back to it.
 		drawMix(1946630280),
+		// After an undelete no good version is known. During a failover, the user rolls back to one without its consent.
+		drawMix(987412352),
+		// A failover that the backup lacks has fenced a suspended job.
+		drawMix(987413210),
+		// The last report of a cluster that is cut off shows a stateless version. The user rolls back to it, and fails over.
+		drawMix(987414591),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

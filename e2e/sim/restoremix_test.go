@@ -3,10 +3,12 @@ package sim_test
 import (
 	"flag"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
 )
 
@@ -76,14 +78,29 @@ func (s *scenario) restore(file string) {
 	case !strings.Contains(out, "Nothing to settle"):
 		s.breaks(wayOut, "%s", out)
 	}
-	if !s.deleted && (failsOver || hasLostCluster) {
+	if !s.deleted && (failsOver || hasLostCluster || s.hasCanceledFailoverSinceBackup()) {
 		s.repeatLostFailover()
 	}
+}
+
+func (s *scenario) hasCanceledFailoverSinceBackup() bool {
+	since := s.succeeded
+	for _, command := range []string{"backup ", "failover ", "move clicks --cancel"} {
+		i := slices.IndexFunc(since, func(line string) bool { return strings.HasPrefix(line, command) })
+		if i < 0 {
+			return false
+		}
+		since = since[i:]
+	}
+	return true
 }
 
 // repeatLostFailover does what the manual says if a failover that the backup lacks has fenced the job. The hub cannot do that by
 // itself: the marker does not say whether the job runs in a cluster that the backup lacks too.
 func (s *scenario) repeatLostFailover() {
+	if s.spec().State == flink.StateSuspended { // only a run sees the marker
+		s.setState(flink.StateRunning)
+	}
 	s.wait(settle)
 	if s.job.GetStatus().GetSituation() == string(plan.Fenced) {
 		why, _ := s.run("why clicks")

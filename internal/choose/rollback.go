@@ -58,8 +58,10 @@ func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion 
 func restored(j *flinkv1.Job, versions []*adminv1.JobVersion, to *adminv1.JobVersion) flink.Spec {
 	last := wire.SpecFromProto(to.GetSpec())
 	st := j.GetStatus()
-	// A stateless version that has failed in the place of a later one would start again without the state of that one.
-	works := st.GetRestored().GetProven() && st.GetState() != string(flink.Failed)
+	// A stateless version that has failed in the place of a later one would start again without the state of that one. So would
+	// one that a later version may have replaced since the last report.
+	mayBeReplaced := st.GetFreshness() != "live" || st.GetRecordedGeneration() != j.GetMetadata().GetGeneration() || st.GetState() == string(flink.Upgrading)
+	works := st.GetRestored().GetProven() && st.GetState() != string(flink.Failed) && !mayBeReplaced
 	runs := to.GetGeneration() == st.GetObservedGeneration() && (works || last.Stateful())
 	spec := last.RolledBackFrom(wire.SpecFromProto(j.GetSpec()), runs)
 	for _, v := range versions[slices.Index(versions, to)+1:] {
