@@ -142,6 +142,10 @@ func (j *pairJob) rollBack(t *testing.T) {
 	before := j.Status.Run
 	j.version.Fails = true
 	j.env.RunWith(t, j.writeManifest(t), "apply", "-f", "-")
+	if j.plan.Rests() { // The new version fails only at a row.
+		j.Wait(t, "in its next run", func(o framework.Object) bool { return o.Status.Run != before })
+		defer j.systems.keepWriting(t)()
+	}
 	j.waitGivenUp(t)
 	if !strings.Contains(j.env.Run(t, "why", j.Name), "by zero") || j.Status.Run == before {
 		t.Fatalf("the version was given up before it could fail at a row: %s", j.Status.Message)

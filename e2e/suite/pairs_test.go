@@ -146,6 +146,8 @@ func (j *pairJob) writeManifest(t *testing.T, more ...pairs.Item) string {
 			options["state.backend.type"] = "rocksdb"
 		case pairs.LastState:
 			spec["upgradeMode"] = "last-state"
+		case pairs.Quiet: // Each rest takes five intervals to be seen.
+			spec["checkpointing"] = map[string]string{"interval": restInterval.String()}
 		case pairs.Cold:
 			spec["switch"] = "cold"
 		default: // The statements have the sources and sinks.
@@ -180,7 +182,7 @@ func (j *pairJob) askInVain(t *testing.T, asked pairs.Item) pairs.Pair {
 	return pair
 }
 
-// pass causes an event while rows keep coming. It logs one line, also if the event ends the test.
+// pass causes an event while rows keep coming, or during a rest. It logs one line, also if the event ends the test.
 func (j *pairJob) pass(t *testing.T, step int) {
 	event, began := j.plan.Events[step], time.Now()
 	defer func() {
@@ -191,7 +193,10 @@ func (j *pairJob) pass(t *testing.T, step int) {
 		t.Logf("step %d  %s  %.0f s  %s", step+1, event, time.Since(began).Seconds(), verdict)
 	}()
 	stop := func() {}
-	if event != pairs.Seek { // A seek must know which records the job has read.
+	if j.plan.Rests() {
+		j.Refresh(t)
+		j.WaitRest(t, restInterval)
+	} else if event != pairs.Seek { // A seek must know which records the job has read.
 		stop = j.systems.keepWriting(t)
 	}
 	pairEvents[event](j, t)
@@ -218,15 +223,13 @@ func (j *pairJob) checkTables(t *testing.T, after pairs.Item) {
 	if j.plan.Has(pairs.Delay) {
 		j.checkBatches(t, after)
 	}
+	if j.plan.Has(pairs.Quiet) && !j.plan.Rests() {
+		j.checkRules(t, after, "no-rest:source", "no-rest:sink")
+	}
 }
 
 // checkBatches proves that the delay has taken part, or that the job names the reason why it cannot.
 func (j *pairJob) checkBatches(t *testing.T, after pairs.Item) {
-	var rules []string
-	framework.Eventually(t, "the rules of the run", func(ctx context.Context) (err error) {
-		_, rules, err = j.Speed(ctx)
-		return framework.Unless(len(rules) > 0, err, "it has reported none")
-	})
 	want := []string{"mini-batch"}
 	if !j.plan.HasBatches() {
 		want = []string{"no-mini-batch:midway", "no-mini-batch:deletions", "no-mini-batch:time"}
@@ -234,6 +237,15 @@ func (j *pairJob) checkBatches(t *testing.T, after pairs.Item) {
 	if after == pairs.Replay && (j.plan.Has(pairs.FromUpserts) || !j.plan.HasBatches()) {
 		want = append(want, "no-mini-batch:replay")
 	}
+	j.checkRules(t, after, want...)
+}
+
+func (j *pairJob) checkRules(t *testing.T, after pairs.Item, want ...string) {
+	var rules []string
+	framework.Eventually(t, "the rules of the run", func(ctx context.Context) (err error) {
+		_, rules, err = j.Speed(ctx)
+		return framework.Unless(len(rules) > 0, err, "it has reported none")
+	})
 	if !slices.ContainsFunc(rules, func(rule string) bool { return slices.Contains(want, rule) }) {
 		t.Fatalf("after the %s, the run has the rules %v, want one of %v", after, rules, want)
 	}

@@ -19,6 +19,8 @@ import (
 const (
 	// soakOutage is longer than four checkpoints, and than an agent takes to notice a silent hub.
 	soakOutage = 45 * time.Second
+	// defaultInterval is that of the checkpoints of both jobs.
+	defaultInterval = 10 * time.Second
 	// seekReach is the most records of a partition that a seek passes.
 	seekReach = 500
 )
@@ -33,6 +35,7 @@ var soakEvents = map[soak.Kind]func(*soakScene, *testing.T, *tally){
 	soak.SeekSkip:        (*soakScene).seekSkip,
 	soak.KillJobManager:  (*soakScene).killJobManager,
 	soak.KillTaskManager: (*soakScene).killTaskManager,
+	soak.KillInRest:      (*soakScene).killInRest,
 	soak.KillHub:         (*soakScene).killHub,
 	soak.KillAgent:       (*soakScene).killAgent,
 	soak.HubOutage:       (*soakScene).hubOutage,
@@ -131,6 +134,13 @@ func (*soakScene) killTaskManager(t *testing.T, j *tally) {
 	before := j.settle(t)
 	j.Kill(t, framework.TaskManager, 1)
 	j.WaitFlink(t, "a restore", func(f framework.FlinkJob) bool { return f.Running && f.Restores > before.Restores })
+}
+
+func (s *soakScene) killInRest(t *testing.T, j *tally) {
+	defer j.hold(t)()
+	j.settle(t)
+	j.WaitRest(t, defaultInterval)
+	s.killTaskManager(t, j)
 }
 
 func (s *soakScene) killHub(t *testing.T, _ *tally) {

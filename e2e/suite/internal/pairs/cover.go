@@ -61,8 +61,14 @@ var Jobs = []Job{
 		Events: []Item{Replay, SkipRecord, Seek},
 	},
 	{Name: "shared-delay", Traits: slices.Concat([]Item{SQL, Delay, Shared, LastState, Cold, FromUpserts}, onKafka), Events: []Item{Kill}},
-	{Name: "wide-jar", Traits: slices.Concat([]Item{Jar, Standby, RocksDB, Cold}, connectors), Events: []Item{Edit}},
+	{Name: "wide-jar", Traits: slices.Concat([]Item{Jar, Standby, RocksDB, Cold, Quiet}, connectors), Events: []Item{Edit}},
 	{Name: "wide-python", Traits: slices.Concat([]Item{Python, Standby, RocksDB, LastState}, connectors), Events: []Item{Edit}},
+	{
+		Name: "quiet-sql", Traits: slices.Concat([]Item{SQL, Quiet, Delay, Standby, RocksDB}, appending, copySinks, []Item{ToUpserts, ToJDBC}),
+		Events: []Item{SkipRecord, Seek, Replay, Edit, Rescale, Rollback, Suspension, Move, Failover, Undelete, Kill, Export},
+	},
+	{Name: "quiet-jar", Traits: slices.Concat([]Item{Jar, Quiet, Shared, LastState, FromChanges, FromUpserts}, onKafka), Events: []Item{Edit}},
+	{Name: "quiet-python", Traits: slices.Concat([]Item{Python, Quiet, Cold}, onKafka), Events: []Item{Edit}},
 }
 
 // ParseJob reads a job from the names of its traits and events. It always reads and writes Kafka.
@@ -95,9 +101,15 @@ func (j Job) among(kinds []Item) []Item {
 
 // HasBatches reports whether the job's delay must take effect. Totals of upserts get batches only if their sinks have transactions.
 func (j Job) HasBatches() bool {
-	isDeclined := slices.ContainsFunc(Declined, func(p Pair) bool { return j.Has(p[1]) })
 	mayKeepDeletedKeys := j.Has(FromUpserts) && j.Has(ToJDBC)
-	return j.Has(Delay) && !isDeclined && !mayKeepDeletedKeys
+	return j.Has(Delay) && !j.declines(Delay) && !mayKeepDeletedKeys
+}
+
+// Rests reports whether the job's checkpoints must rest before each event.
+func (j Job) Rests() bool { return j.Has(Quiet) && !j.declines(Quiet) }
+
+func (j Job) declines(trait Item) bool {
+	return slices.ContainsFunc(Declined, func(p Pair) bool { return p[0] == trait && j.Has(p[1]) })
 }
 
 // FindRefusal returns the pair for which the job cannot have an item.
@@ -129,9 +141,10 @@ func (j Job) MeetAt(step int) (met []Pair) {
 			met = append(met, pairOf(earlier, event))
 		}
 	}
-	// A delay without effect meets only what has turned it off.
+	// A delay or a rest without effect meets only what has turned it off.
 	return slices.DeleteFunc(met, func(p Pair) bool {
-		return slices.Contains(p[:], Delay) && !j.HasBatches() && !slices.Contains(Declined, p)
+		hasNoEffect := slices.Contains(p[:], Delay) && !j.HasBatches() || slices.Contains(p[:], Quiet) && !j.Rests()
+		return hasNoEffect && !slices.Contains(Declined, p)
 	})
 }
 

@@ -17,6 +17,7 @@ const (
 	RocksDB   Item = "rocksdb"
 	LastState Item = "last-state"
 	Cold      Item = "cold"
+	Quiet     Item = "quiet" // its checkpoints rest when an event begins, and it gets no row until the event is over
 
 	FromKafka   Item = "from-kafka"
 	FromFiles   Item = "from-files"
@@ -55,7 +56,7 @@ var (
 	copySinks   = []Item{ToTransactions, ToFiles}
 	totalsSinks = []Item{ToUpserts, ToJDBC, ToLake}
 	connectors  = slices.Concat(sources, copySinks, totalsSinks)
-	traits      = slices.Concat(programs, []Item{Delay, Shared, Standby, RocksDB, LastState, Cold}, connectors)
+	traits      = slices.Concat(programs, []Item{Delay, Shared, Standby, RocksDB, LastState, Cold, Quiet}, connectors)
 
 	// remembered events change what the job has read. Each other event must respect that, so it has to come after them.
 	remembered = []Item{SkipRecord, Seek, Replay}
@@ -86,5 +87,5 @@ var Refused = map[Pair][]string{
 	{Shared, Standby}: {"spec.standby", "spec.shareWith"},
 }
 
-// Declined has the pairs in which the job runs without its delay, and says why. They count as refused.
-var Declined = []Pair{{Delay, FromChanges}, {Delay, FromCapture}, {Delay, ToLake}}
+// Declined has the pairs in which the job runs without its delay or its rest, and says why. They count as refused.
+var Declined = []Pair{{Delay, FromChanges}, {Delay, FromCapture}, {Delay, ToLake}, {Quiet, FromCapture}, {Quiet, ToLake}}

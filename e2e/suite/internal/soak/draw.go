@@ -25,6 +25,7 @@ const (
 	SeekSkip        Kind = "seek-skip"
 	KillJobManager  Kind = "kill-jobmanager"
 	KillTaskManager Kind = "kill-taskmanager"
+	KillInRest      Kind = "kill-in-rest" // of a TaskManager, while the checkpoints rest
 	HubOutage       Kind = "hub-outage"
 	S3Outage        Kind = "s3-outage"
 	StateOutage     Kind = "state-outage"
@@ -34,7 +35,7 @@ const (
 
 var (
 	sparingHubAndAgents = []Kind{
-		Edit, BadEdit, Rollback, Move, SeekBack, SeekAhead, SeekSkip, KillJobManager, KillTaskManager, HubOutage, S3Outage, StateOutage,
+		Edit, BadEdit, Rollback, Move, SeekBack, SeekAhead, SeekSkip, KillJobManager, KillTaskManager, KillInRest, HubOutage, S3Outage, StateOutage,
 	}
 	allKinds = slices.Concat(sparingHubAndAgents, []Kind{KillHub, KillAgent})
 )

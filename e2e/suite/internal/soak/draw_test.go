@@ -9,7 +9,7 @@ import (
 )
 
 func TestDrawHasEachKindAndLetsEachProcessGrowOld(t *testing.T) {
-	for length, want := range map[time.Duration]int{time.Minute: 28, time.Hour: 30, 2 * time.Hour: 60} {
+	for length, want := range map[time.Duration]int{time.Minute: 30, time.Hour: 30, 2 * time.Hour: 60} {
 		for seed := range uint64(20) {
 			events := Draw(seed, length)
 			if len(events) != want {
