@@ -59,3 +59,4 @@ plugins:
       - waterwheel.admin.v1.RehearsalService
       - waterwheel.admin.v1.UploadService
       - waterwheel.admin.v1.TryService
+      - waterwheel.admin.v1.DiscoverService

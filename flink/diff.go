@@ -39,6 +39,7 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.connectors", argsText(before.Connectors), argsText(after.Connectors))
 	addText(&d, "spec.sql", before.SQL, after.SQL)
 	add(&d, "spec.sqlFile", before.SQLFile, after.SQLFile)
+	add(&d, "spec.sqlFiles", argsText(before.SQLFiles), argsText(after.SQLFiles))
 	addText(&d, "spec.python", before.Python, after.Python)
 	add(&d, "spec.pythonFile", before.PythonFile, after.PythonFile)
 	add(&d, "spec.parallelism", before.Parallelism, after.Parallelism)
@@ -81,6 +82,11 @@ func Changes(before, after Spec) []Change {
 	add(&d, "spec.autoscale.scaleDownAfter", before.Autoscale.ScaleDownAfter, after.Autoscale.ScaleDownAfter)
 	add(&d, "spec.healing.mode", before.Healing.Mode, after.Healing.Mode)
 	return append(d, diffRules(before.Healing.Rules, after.Healing.Rules)...)
+}
+
+// NoteChanges are the labels and annotations that differ between two versions of a job.
+func NoteChanges(before, after Job) []Change {
+	return append(diffTable("metadata.labels", before.Labels, after.Labels), diffTable("metadata.annotations", before.Annotations, after.Annotations)...)
 }
 
 type diff []Change

@@ -54,6 +54,8 @@ type Spec struct {
 	SQL string `json:",omitzero"`
 	// SQLFile names the file that the command line reads into SQL: here it has to be empty.
 	SQLFile string `json:",omitzero"`
+	// SQLFiles is the same for several files.
+	SQLFiles []string `json:",omitempty"`
 	// Python is the text of a program that runs instead of a jar.
 	Python string `json:",omitzero"`
 	// PythonFile names the file that the command line reads into Python: here it has to be empty.
@@ -153,6 +155,7 @@ type StartFrom struct{ Snapshot string }
 // Clone returns a deep copy.
 func (s Spec) Clone() Spec {
 	s.Jar, s.Connectors = s.Jar.clone(), slices.Clone(s.Connectors)
+	s.SQLFiles = slices.Clone(s.SQLFiles)
 	s.FlinkConfiguration = maps.Clone(s.FlinkConfiguration)
 	s.Placement = s.Placement.clone()
 	s.Env, s.JavaOptions, s.LogLevels = slices.Clone(s.Env), slices.Clone(s.JavaOptions), maps.Clone(s.LogLevels)
@@ -279,7 +282,7 @@ func OrderFor(j Job, a Assignment) Order {
 // equals a missing one.
 func SpecEqual(a, b Spec) bool {
 	return a.Cluster == b.Cluster && a.State == b.State && a.FlinkVersion == b.FlinkVersion && a.Image == b.Image &&
-		slices.Equal(a.Connectors, b.Connectors) &&
+		slices.Equal(a.Connectors, b.Connectors) && slices.Equal(a.SQLFiles, b.SQLFiles) &&
 		jarEqual(a.Jar, b.Jar) && a.SQL == b.SQL && a.SQLFile == b.SQLFile && a.Python == b.Python && a.PythonFile == b.PythonFile &&
 		a.Parallelism == b.Parallelism && a.UpgradeMode == b.UpgradeMode && a.Switch == b.Switch &&
 		a.StateStorage == b.StateStorage && a.Checkpointing == b.Checkpointing && a.JobManager == b.JobManager &&

@@ -22,6 +22,9 @@ const maxStatementFaults = 20
 func (f *faults) statements(s Spec) {
 	const field = "spec.sql"
 	switch {
+	case len(s.SQLFiles) > 0:
+		f.add("spec.sqlFiles", s.SQLFiles[0], "is read by the command line alone: send the texts as sql")
+		return
 	case s.SQLFile != "" && s.SQL != "":
 		f.add("spec.sqlFile", s.SQLFile, "must not be set with spec.sql: remove one of them")
 		return
@@ -40,8 +43,13 @@ func (f *faults) statements(s Spec) {
 	for _, fault := range script.Faults {
 		found.add(field, "", fault.String()+": "+fault.Remedy)
 	}
-	for _, l := range script.Literals {
+	for _, l := range slices.Concat(script.Literals, script.UnusedLiterals) {
 		found.statementText(s, l)
+	}
+	for _, at := range script.FunctionsInPython() {
+		if mayBringPython := s.Image != "" || len(s.Jar.Libraries) > 0; !mayBringPython && !f.taken {
+			found.idleAt(at, "a job with spec.sql cannot run a function in Python: write it in Java, or write the job in spec.python")
+		}
 	}
 	for _, step := range script.Steps {
 		if step.Do != sql.Set || f.taken || option.Missing(s.FlinkVersion, step.Key) { // a script for another version gets a note
@@ -66,7 +74,11 @@ func (f *faults) statements(s Spec) {
 func (f *faults) manyLines(field, value string) bool {
 	for i, line := range strings.Split(strings.ReplaceAll(value, "\r\n", "\n"), "\n") {
 		if hasControls(line) {
-			f.add(field, "", fmt.Sprintf("line %d, column 1: must be UTF-8 without control characters", i+1))
+			remedy := "must be UTF-8 without control characters"
+			if strings.Contains(line, "\r") {
+				remedy = "has a CR without an LF: end each line with LF, or with CR and LF"
+			}
+			f.add(field, "", fmt.Sprintf("line %d, column 1: %s", i+1, remedy))
 			return false
 		}
 	}

@@ -50,9 +50,10 @@ type StateVerdict struct {
 
 // PartVerdict is the verdict on the statements of SQL that write one table, or on one operator of another program.
 type PartVerdict struct {
-	Name    string  // of the table or the operator; empty: not known
-	Lines   []int32 `json:",omitempty"` // of the statements; an operator has none
-	Removed bool    `json:",omitzero"`  // only the version that has written the state has it, and Lines are of that version
+	Name    string   // of the table or the operator; empty: not known
+	Lines   []int32  `json:",omitempty"` // of the statements; an operator has none
+	Removed bool     `json:",omitzero"`  // only the version that has written the state has it, and Lines are of that version
+	Places  []string `json:"-"`          // Lines as FILE:LINE, which the hub tells its clients
 	Outcome StateOutcome
 	Results string       `json:",omitzero"` // empty: neither of its values is known to hold
 	Changes []string     `json:",omitempty"`
@@ -105,6 +106,7 @@ func (p PartVerdict) withTexts(change func(string) string) PartVerdict {
 		Changes: changeTexts(p.Changes, maxPartTexts, change), Effects: changeTexts(p.Effects, maxPartTexts, change),
 	}
 	out.Lines = append(out.Lines, p.Lines[:min(len(p.Lines), maxVerdictLines)]...)
+	out.Places = changeTexts(p.Places, maxVerdictLines, change)
 	if p.Results == ResultsAsIfAlways || p.Results == ResultsFromNowOn {
 		out.Results = p.Results
 	}

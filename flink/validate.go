@@ -246,7 +246,7 @@ func (f *faults) version(v string) {
 
 func (f *faults) program(s Spec) {
 	switch {
-	case s.SQL != "" || s.SQLFile != "":
+	case s.SQL != "" || s.SQLFile != "" || len(s.SQLFiles) > 0:
 		if s.Python != "" || s.PythonFile != "" {
 			f.add("spec.python", "", "must not be set with spec.sql: a job has one program")
 		}
@@ -376,7 +376,7 @@ func (f *faults) location(field, uri string) {
 func size(labels map[string]string, s Spec) int {
 	const each = 8 // tag and length of a field, generously
 	n := 32*each + sizeOfRules(s.Healing.Rules) + sizeOfJar(s.Jar) + sizeOfSurroundings(s)
-	for _, name := range s.Connectors {
+	for _, name := range slices.Concat(s.Connectors, s.SQLFiles) {
 		n += each + len(name)
 	}
 	for _, v := range []string{

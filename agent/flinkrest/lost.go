@@ -59,7 +59,8 @@ func report(text string) (all string, unproven int) {
 		return "", 0
 	}
 	for _, line := range a.Statements {
-		if strings.Contains(line, "not known:") || strings.HasPrefix(line, "not checked") {
+		isOfTablesSystem := strings.HasPrefix(line, "not known: line ") // such as a topic that does not exist yet: it holds no state
+		if strings.Contains(line, "not known:") && !isOfTablesSystem || strings.HasPrefix(line, "not checked") {
 			unproven++
 		}
 	}

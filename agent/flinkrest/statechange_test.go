@@ -15,13 +15,14 @@ const changeID = "3f9a1c2b7d10"
 
 func TestPlanPassesTheConsentAndReadsTheChange(t *testing.T) {
 	w := newWorld(t, "2.3.0").says(run, 200, `{}`).tool(`{"lost": [{"name": "count, which differs"}],
-		"statements": ["count: would be lost", "sum: not known: its class"],
+		"statements": ["count: would be lost", "sum: not known: its class", "not known: line 1, table a: no answer"],
 		"change": {"id": "` + changeID + `", "empty": ["source", "count"], "keep": true, "accepted": "keep"}}`)
 	p := flink.Program{EntryClass: "M", StateChange: flink.StateChange{ID: changeID, State: flink.StateKeep}, AllowLoss: true}
 	got, err := client().Plan(t.Context(), w.URL, p, "s3://b/chk-7")
 	got.Vertices = nil
 	want := flink.Graph{
-		Lost: []flink.LostState{{Name: "count, which differs"}}, Report: "count: would be lost\nsum: not known: its class\n", Unproven: 1,
+		Lost: []flink.LostState{{Name: "count, which differs"}}, Unproven: 1,
+		Report: "count: would be lost\nsum: not known: its class\nnot known: line 1, table a: no answer\n",
 		Change: flink.RefusedChange{ID: changeID, Empty: true, Keep: true, Operators: "source; count"}, Accepted: flink.StateKeep,
 	}
 	if diff := cmp.Diff(want, got); err != nil || diff != "" {

@@ -37,6 +37,9 @@ func (c *Client) StartTry(ctx context.Context, endpoint, id string, r trial.Requ
 // advised is a failure with what helps against it, if that is known.
 func advised(c flink.Cause, where failure.Where) string {
 	text := failure.Context(c) + cmp.Or(c.Message, c.Class)
+	if columns := failure.AdviseOffset(text); columns != "" {
+		return text + " (" + columns + ")"
+	}
 	v := failure.ClassifyCause(&c, where)
 	if addsNothing := v.Sentence == "" || v.ID == "main-failed" || v.ID == "sql"; !addsNothing {
 		return text + " (" + v.For(flink.Spec{SQL: "some"}).Sentence + ")"

@@ -107,7 +107,7 @@ func (s *stream) greet(progress func()) error {
 	s.rpc = rpc
 	st := s.c.cfg.Store.Standing()
 	hello := agentv1.Hello_builder{
-		Version: feed.ProtocolVersion, Features: feed.LooksAgain | feed.Replays | feed.Seeks | feed.InputPasts | feed.Histories | feed.KeepsHeads | feed.Fallbacks | feed.IgnoresSpelling | feed.Heartbeats | feed.Failures | feed.SeparateChecks | feed.RescalesInPlace | feed.Rollouts | feed.Rehearsals | feed.RehearsalFiles | feed.PlainExports,
+		Version: feed.ProtocolVersion, Features: feed.LooksAgain | feed.Replays | feed.Seeks | feed.InputPasts | feed.Histories | feed.KeepsHeads | feed.LeavesOutUnused | feed.Fallbacks | feed.IgnoresSpelling | feed.Heartbeats | feed.Failures | feed.SeparateChecks | feed.RescalesInPlace | feed.Rollouts | feed.Rehearsals | feed.RehearsalFiles | feed.PlainExports,
 		AgentVersion: s.c.cfg.AgentVersion, SiteUid: st.SiteUID,
 		InstanceId: s.c.instance, SessionNonce: nonce(), Cursor: cursorToProto(st.Cursor),
 		MaxEpochNumber: st.MaxEpoch, Root: st.Root[:], Count: int32(min(st.Count, 1<<30)), Health: s.c.cfg.health(),

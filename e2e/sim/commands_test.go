@@ -40,10 +40,10 @@ var drawnUses = map[string][]string{
 
 // harmlessFlags are the other flags of those commands. They choose jobs or output, or say how long to wait.
 var harmlessFlags = map[string]string{
-	"restart":         "dry-run timeout",
+	"restart":         "dry-run timeout until",
 	"allow-change":    "settled timeout",
-	"seek":            "at-most dry-run show skip skip-failing source timeout wait",     // the fake Flink has no offsets
-	"apply":           "check dry-run filename prune selector settled timeout wait yes", // prune is delete --policy savepoint
+	"seek":            "at-most dry-run show skip skip-failing source timeout wait",            // the fake Flink has no offsets
+	"apply":           "check dry-run filename output prune selector settled timeout wait yes", // prune is delete --policy savepoint
 	"rollback":        "dry-run settled timeout wait",
 	"suspend":         "dry-run selector settled timeout wait",
 	"resume":          "dry-run selector settled timeout wait",
@@ -73,7 +73,7 @@ var harmlessFlags = map[string]string{
 // changeNoJob are commands, or groups of them, that do nothing to an existing job of the hub.
 var changeNoJob = []string{
 	"admin", "audit", "backup", "cluster check", "cluster get", "cluster list", "cluster tenants", "completion", "config", "console", "convert",
-	"describe", "diff", "dr", "explain", "get", "history", "import", "login", "logout", "logs", "role", "rollout status", "root", "schema",
+	"describe", "diff", "discover", "dr", "explain", "get", "history", "import", "login", "logout", "logs", "role", "rollout status", "root", "schema",
 	"secret keys", "secret list", "snapshot list", "tenant", "token", "top", "try", "ui", "version", "wait", "webhook", "whoami", "why",
 }
 

@@ -37,6 +37,9 @@ var excused = map[string]string{
 	"CheckManifest":     "reads a text, and then is CheckJob",
 	"TryManifest":       "reads a text, and then is TryJob",
 
+	"DiscoverTable":      "is one or two of TryJob",
+	"DiscoverInManifest": "reads a text, and then is DiscoverTable",
+
 	"IssueAdmin": ofCallers, "RevokeAdmin": ofCallers, "SignOutUser": ofCallers,
 	"CreateToken": ofCallers, "RevokeToken": ofCallers, "GrantRole": ofCallers, "RevokeRole": ofCallers,
 	"RotateRoot": ofRoots, "RetireRoots": ofRoots,

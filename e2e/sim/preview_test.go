@@ -159,7 +159,7 @@ func TestPreviewsOfASuspendedJobAreTrue(t *testing.T) {
 		s.prints("resume clicks --dry-run", cli.ExitError, "Not checked yet")
 		spec := s.spec()
 		spec.State = flink.StateRunning
-		s.diffs("diff --check", jobName, spec, cli.ExitError, "Whether it can take the job's state is not known")
+		s.diffs("diff --check", jobName, spec, cli.ExitError, "has an operator for all state of the job. Whether it can read that state is not known")
 		s.wait(time.Minute)
 		if alive := s.member("north").Place.Alive(); len(alive) > 0 {
 			s.t.Errorf("the suspended job runs: %v", alive)

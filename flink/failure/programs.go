@@ -73,7 +73,8 @@ var otherwise = map[string]struct{ sql, python string }{
 		sql: "the saved state no longer fits the statements; undo the last change of the SQL, its settings or spec.flinkVersion",
 	},
 	"record-unreadable": {
-		sql: "a record cannot be read in the format of its table; remove the record, or skip such records with the format's option ignore-parse-errors if it has one",
+		sql: "a record cannot be read in the format of its table; correct the table's columns, which `waterwheel discover` can write, or skip the record. " +
+			"The format's option ignore-parse-errors skips only some such records: in others, each value that it cannot read becomes NULL",
 	},
 }
 

@@ -115,3 +115,12 @@ func (o Open) Allowed(change flink.StateChange) flink.StateChange {
 	change.ID = o.Consent.For
 	return change
 }
+
+// AsLauncherKnows is a value of spec.stateChange for a separate check, whose order has no history. One that is spent allows nothing.
+func AsLauncherKnows(h flink.History, change flink.StateChange) flink.StateChange {
+	if change.ID == "" || IsSpent(h, change) {
+		return flink.StateChange{}
+	}
+	change.ID = launcherID(h, change.ID)
+	return change
+}

@@ -67,6 +67,9 @@ type Origin struct {
 	Intents Intents         `json:",omitzero"`
 	Fetch   FetchRecord     `json:",omitzero"` // of that snapshot, ahead of the start
 	After   flink.StopProof `json:",omitzero"` // of the stop that left that snapshot
+
+	// StartLines are those of the statements in the SQL that it has started with, once Spec has another text of that meaning.
+	StartLines []int32 `json:",omitempty"`
 }
 
 // Acts are what was tried to bring a run up. They begin anew with each phase.

@@ -74,7 +74,11 @@ func (p *facts) withEndedSeek(e flink.Explanation, ended flink.IntentID) flink.E
 
 // withRecord adds to the explanation of a job that keeps failing which records can be the cause.
 func (p *facts) withRecord(e flink.Explanation) flink.Explanation {
-	return p.m.Instability.watched().Blame(e, p.m.Current.Spec, p.m.Sources.Unsaved, p.now.Sub(p.findLastSkip().At))
+	failures, c := p.m.Instability.watched(), p.m.Current
+	if c.StartLines != nil {
+		failures.Suspects.Proven.Lines = flink.MovedLines(failures.Suspects.Proven.Lines, c.StartLines, c.Spec.SQL)
+	}
+	return failures.Blame(e, c.Spec, p.m.Sources.Unsaved, p.now.Sub(p.findLastSkip().At))
 }
 
 func (p *facts) findLastSkip() flink.Intent {

@@ -84,6 +84,7 @@ func (p *pass) getReady(r *flink.Request, n *RunRecord) *Plan {
 		return pl
 	}
 	p.standsBy(r, true, "")
+	p.tellVerdict(r, n)
 	p.tellFetched(n)
 	if p.isForTries() {
 		return p.rest(Standby, waitsForTries, n.Run)
@@ -133,7 +134,21 @@ func (p *ledger) cannotTakeState(r *flink.Request, n *RunRecord) {
 	p.standsBy(r, false, "")
 	p.m.Trial.Message, p.m.Trial.RefusedChange = explain.OfLostState(n.Spec, n.Graph).Detail, history.Offered(p.m.History, n.Graph.Change, flink.IntentID{})
 	p.m.Trial.RefusedChange.SQL = n.Graph.Change.ID != "" && n.Spec.SQL != ""
+	p.tellVerdict(r, n)
 	p.dropNext()
+}
+
+// tellVerdict adds to the answer of a separate check what its program does with the state of the request.
+func (p *ledger) tellVerdict(r *flink.Request, n *RunRecord) {
+	_, showsSeek := p.order.Annotations[flink.SeekAnnotation]
+	if isOfEdit := p.order.Annotations[flink.CheckAnnotation] != "" && !showsSeek; !isOfEdit || r.Target == "" || n.Graph == nil {
+		return
+	}
+	answer := &p.m.Trial.Check
+	answer.Report, answer.Verdict = n.Graph.Report, n.Graph.Verdict
+	if check := (explain.Passed{Spec: n.Spec, Graph: n.Graph, HasState: true}); answer.Passed {
+		answer.Message, answer.StateProven = check.WordsAlone(), check.ProvesState()
+	}
 }
 
 // standsBy records whether a run of the job can take over here.

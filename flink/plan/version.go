@@ -214,6 +214,9 @@ func (p *ledger) resetForOrder() {
 	}
 	if p.skipEndedRestarts(c); c.startedAs() != p.asked() && !p.differs(c) && !p.restoresTooStrictly(c) {
 		slots := c.Spec.Slots
+		if c.StartLines == nil && c.Spec.SQL != p.order.Spec.SQL {
+			c.StartLines = flink.StatementLines(c.Spec.SQL)
+		}
 		c.Generation, c.Tuned, c.Spec = p.order.Generation, p.m.Tuning.Version, p.order.Spec
 		c.Spec.Slots = slots
 	}

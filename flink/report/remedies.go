@@ -71,7 +71,7 @@ var forms = map[flink.RemedyKind]Form{
 	},
 	flink.RemedyRestartFromPath: {Title: "Restart from a snapshot", Command: "restart JOB --from PATH", Action: "restart", Input: "from", Confirm: true},
 	flink.RemedyRestartEmpty:    {Title: "Restart without state", Command: "restart JOB --empty", Action: "restart", Confirm: true},
-	flink.RemedyDeleteUnsaved:   {Title: "Delete without a savepoint", Command: "delete job JOB --policy cancel", Confirm: true},
+	flink.RemedyDeleteUnsaved:   {Title: "Delete without a savepoint", Command: "delete job JOB --policy cancel", Action: "delete-unsaved", Confirm: true},
 	flink.RemedyRollBack:        {Title: "Roll back", Command: "rollback JOB", Action: "rollback"},
 	flink.RemedyRollBackTo:      {Title: "Roll back to a version", Command: "rollback JOB --to GENERATION", Action: "rollback", Input: "generation"},
 	flink.RemedyAllowChange: {
@@ -81,15 +81,15 @@ var forms = map[flink.RemedyKind]Form{
 	flink.RemedyReplay:      {Title: "Replay the sources", Command: "allow-change JOB --state replay", Action: "allow-change", Confirm: true, Warning: replayWarning},
 	flink.RemedyAcknowledge: {Title: "Accept the gap", Command: "acknowledge JOB", Action: "acknowledge", Confirm: true, Warning: "The skipped rows stay missing."},
 	flink.RemedySkipRecord: {
-		Title: "Skip that record", Command: "seek JOB --skip TARGET", Confirm: true,
+		Title: "Skip that record", Command: "seek JOB --skip TARGET", Action: "seek", Confirm: true,
 		Warning: "Its source leaves that one record out. Another source of the topic, or a sink without transactions, can still have it. Other records count, and the state stays.",
 	},
 	flink.RemedySkipFailing: {
-		Title: "Skip all records that fail", Command: "seek JOB --skip-failing --at-most 100", Confirm: true,
+		Title: "Skip all records that fail", Command: "seek JOB --skip-failing --at-most 100", Action: "seek", Confirm: true,
 		Warning: "A check lists them first, and skips none if there are more than 100. Their sources leave them out. Other records count, and the state stays.",
 	},
 	flink.RemedySetSecret: {
-		Title: "Save a new password as a secret", Command: "secret set TARGET",
+		Title: "Save a new password as a secret", Command: "secret set TARGET", Action: "set-secret",
 		Warning: "Then replace the variable's value by sealed: and the name of the secret. Earlier versions of the job still show the old password.",
 	},
 	flink.RemedySealAgain:    {Title: "Set the secret again", Command: "secret set TARGET", Action: "set-secret"},
@@ -103,13 +103,19 @@ var forms = map[flink.RemedyKind]Form{
 		Title: "Fail the cluster over", Command: "failover HOME --to CLUSTER --confirm-it-is-down", Action: "failover", Input: "cluster",
 		Confirm: true, Warning: "Only if the cluster is down.", Needs: HubOperator,
 	},
-	flink.RemedyAccept:       {Title: "Accept the job", Command: "recover accept JOB", Action: "accept", Confirm: true, Needs: HubAdmin},
-	flink.RemedyDiscard:      {Title: "Discard the job", Command: "recover discard TARGET", Action: "discard", Confirm: true, Needs: HubAdmin},
-	flink.RemedySkipCluster:  {Title: "Stop waiting for the cluster", Command: "recover skip TARGET", Confirm: true, Warning: "Only if the cluster is down.", Needs: HubAdmin},
-	flink.RemedyListUnclear:  {Title: "List what is open after the restore", Command: "recover", Needs: HubViewer},
+	flink.RemedyAccept:  {Title: "Accept the job", Command: "recover accept JOB", Action: "accept", Confirm: true, Needs: HubAdmin},
+	flink.RemedyDiscard: {Title: "Discard the job", Command: "recover discard TARGET", Action: "discard", Confirm: true, Needs: HubAdmin},
+	flink.RemedySkipCluster: {
+		Title: "Stop waiting for the cluster", Command: "recover skip TARGET", Action: "skip-cluster", Confirm: true,
+		Warning: "Only if the cluster is down.", Needs: HubAdmin,
+	},
+	flink.RemedyListUnclear:  {Title: "List what is open after the restore", Command: "recover", Action: "list-unclear", Needs: HubViewer},
 	flink.RemedyInvite:       {Title: "Invite the cluster again", Command: "cluster invite HOME", Action: "invite", Needs: HubAdmin},
 	flink.RemedyReplaceAgent: {Title: "Replace the agent", Command: "cluster invite HOME --replace", Action: "invite", Confirm: true, Needs: HubAdmin},
 }
+
+// MostFailing is the --at-most of the remedy that skips all records that fail.
+const MostFailing = 100
 
 const maxRemedies = 10
 

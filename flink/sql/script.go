@@ -15,6 +15,10 @@ type Script struct {
 	Faults   []Fault   // in the order of the text
 	Notes    []Fault   // statements that are skipped, and why
 	Literals []Literal // all texts in quotes, and comments
+
+	// A script of several files leaves out the declarations that it does not use. Steps and Literals lack them.
+	Unused         []Step
+	UnusedLiterals []Literal
 }
 
 // Position is a place in a text: lines and characters, both from 1.
@@ -130,6 +134,9 @@ func Parse(text string) Script {
 	}
 	p.statement(statement)
 	p.end()
+	if FilesOf(text) != nil {
+		p.leaveOutUnused()
+	}
 	return p.Script
 }
 

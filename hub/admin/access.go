@@ -89,6 +89,9 @@ var rules = map[string]rule{
 	"/waterwheel.admin.v1.InspectService/ReadFlink":   waiting(in(tenantField, access.Operator)),
 	"/waterwheel.admin.v1.TryService/TryJob":          in(manifest, access.Operator),
 
+	"/waterwheel.admin.v1.DiscoverService/DiscoverTable":      in(manifest, access.Operator),
+	"/waterwheel.admin.v1.DiscoverService/DiscoverInManifest": in(tenantFilter, access.Operator),
+
 	"/waterwheel.admin.v1.TenantService/CreateTenant":   hub(access.Admin),
 	"/waterwheel.admin.v1.TenantService/ListTenants":    in(anyTenant, access.Viewer),
 	"/waterwheel.admin.v1.TenantService/SetTenantRules": in(tenantName, access.Admin),

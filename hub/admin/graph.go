@@ -40,6 +40,7 @@ func (s *inspector) GetJobGraph(ctx context.Context, req *adminv1.GetJobGraphReq
 	default:
 		resp.Graph, resp.NotKnown = s.graph(ctx, t)
 		placeFindings(resp.Graph.GetSteps(), status.GetFindings())
+		nameFilesInGraph(resp.Graph, job)
 	}
 
 	return resp.Build(), nil

@@ -91,6 +91,9 @@ func (s *service) timelineFacts(view *store.View, job store.Job) (timeline.Facts
 		for _, c := range flink.Changes(specs[max(0, i-1)].Spec, spec.Spec) {
 			v.Fields = append(v.Fields, c.Field)
 		}
+		if change := spec.Spec.StateChange; change != specs[max(0, i-1)].Spec.StateChange {
+			v.Allows = change
+		}
 		facts.Versions = append(facts.Versions, v)
 	}
 	if job.Move != nil {

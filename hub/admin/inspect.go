@@ -39,7 +39,7 @@ const (
 // AgentCaller sends a call to a cluster's agent: see session.Server.Call.
 type AgentCaller func(ctx context.Context, clusterUID string, call *agentv1.Call) (next func() (*agentv1.AnswerRequest, error), err error)
 
-// inspector implements InspectService, GraphService and TryService.
+// inspector implements InspectService, GraphService, TryService and DiscoverService.
 type inspector struct {
 	*service
 	logs, pages, graphs *slots
@@ -266,7 +266,8 @@ func (s *inspector) around(api http.Handler) http.Handler {
 		switch {
 		case strings.HasPrefix(r.URL.Path, FlinkLinks):
 			s.serveLink(w, r)
-		case r.URL.Path == adminv1connect.InspectServiceStreamLogsProcedure, strings.HasPrefix(r.URL.Path, "/"+adminv1connect.TryServiceName+"/"):
+		case r.URL.Path == adminv1connect.InspectServiceStreamLogsProcedure, strings.HasPrefix(r.URL.Path, "/"+adminv1connect.TryServiceName+"/"),
+			strings.HasPrefix(r.URL.Path, "/"+adminv1connect.DiscoverServiceName+"/"):
 			api.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), deadlinesKey{}, http.NewResponseController(w))))
 		default:
 			api.ServeHTTP(w, r)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
+	"github.com/waterwheel-io/waterwheel/flink/sql"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
@@ -53,7 +54,7 @@ func (s *service) ApplyJob(ctx context.Context, req *adminv1.ApplyJobRequest) (*
 		resp.Notes = append(resp.Notes, leftStateNotes(left, true)...)
 	}
 	if result != "unchanged" {
-		resp.Notes = slices.Concat(resp.Notes, asked.After(job.History), asked.OfSpec(want.Spec), flink.Notes(want.Spec))
+		resp.Notes = slices.Concat(resp.Notes, asked.After(job.History), asked.OfSpec(want.Spec), notesOn(want.Spec))
 		resp.Notes = append(resp.Notes, s.obstacles(job)...)
 		resp.Notes = append(resp.Notes, preview.SourcesAtEdit(reported, before.Spec, job.Spec, time.Now())...)
 		resp.Notes = append(resp.Notes, preview.SinksAtEdit(reported, before.Job, job.Spec)...)
@@ -87,7 +88,9 @@ func (s *service) PreviewJob(ctx context.Context, req *adminv1.PreviewJobRequest
 		p.Effects = append(p.Effects, leftStateNotes(left, false)...)
 	}
 
-	return showPreview(p), nil
+	shown := showPreviewOfFiles(p, sql.FilesOf(want.Spec.SQL))
+
+	return shown, nil
 }
 
 // CheckJob implements JobService.

@@ -55,7 +55,11 @@ func (s *service) GetManifest(ctx context.Context, req *adminv1.GetManifestReque
 // PreviewManifest implements ManifestService.
 func (s *service) PreviewManifest(ctx context.Context, req *adminv1.PreviewManifestRequest) (*adminv1.PreviewManifestResponse, error) {
 	var preview *adminv1.PreviewJobResponse
+	var connectors []string
 	m, faults, err := s.withManifest(ctx, req.GetTenant(), req.GetManifest(), func(j *flinkv1.Job) (err error) {
+		if len(j.GetSpec().GetSql()) <= flink.MaxSpecBytes {
+			connectors = wire.SpecFromProto(j.GetSpec()).WithMissingConnectors()
+		}
 		preview, err = s.previewIfPermitted(ctx, j)
 
 		return err
@@ -64,7 +68,9 @@ func (s *service) PreviewManifest(ctx context.Context, req *adminv1.PreviewManif
 		return nil, err
 	}
 
-	return adminv1.PreviewManifestResponse_builder{Faults: faults, Tenant: m.GetTenant(), Name: m.GetName(), Preview: preview}.Build(), nil
+	return adminv1.PreviewManifestResponse_builder{
+		Faults: faults, Tenant: m.GetTenant(), Name: m.GetName(), Preview: preview, Connectors: connectors,
+	}.Build(), nil
 }
 
 // CheckManifest implements ManifestService.

@@ -48,6 +48,7 @@ func showPreview(p Preview) *adminv1.PreviewJobResponse {
 		Result: p.Result, Changes: withLines(fieldChanges(p.Changes), p.Lines), Effects: p.Effects,
 		Action: string(o.Action), Waits: o.Waits, Warnings: o.Warnings, Forbidden: o.Forbidden,
 		CheckState: string(o.Check.State), CheckUnavailable: o.Check.Unavailable,
+		Verdict: o.Verdict.Name, VerdictReason: o.Verdict.Reason,
 	}
 	if result := o.Check.Result; result.ID != "" {
 		result.Message = result.Explanation()

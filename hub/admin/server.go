@@ -209,6 +209,7 @@ func Handler(cfg Config) http.Handler {
 	adminv1connect.RegisterInspectServiceHandler(server, inspect)
 	adminv1connect.RegisterGraphServiceHandler(server, inspect)
 	adminv1connect.RegisterTryServiceHandler(server, inspect)
+	adminv1connect.RegisterDiscoverServiceHandler(server, inspect)
 	adminv1connect.RegisterAdminServiceHandler(server, s)
 	adminv1connect.RegisterAccessServiceHandler(server, s)
 	adminv1connect.RegisterClusterServiceHandler(server, s)

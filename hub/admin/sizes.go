@@ -80,7 +80,7 @@ func explainSize(err error) error {
 
 func checkStreamRequest(req any) error {
 	switch req.(type) {
-	case *adminv1.TryJobRequest, *adminv1.TryManifestRequest: // they have a spec, and few tries can be open
+	case *adminv1.TryJobRequest, *adminv1.TryManifestRequest, *adminv1.DiscoverTableRequest, *adminv1.DiscoverInManifestRequest: // they have a spec, and few tries can be open
 		return checkItems(req)
 	}
 	if m, ok := req.(proto.Message); ok && proto.Size(m) > maxStreamBytes {

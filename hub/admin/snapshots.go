@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"google.golang.org/protobuf/types/known/timestamppb"
@@ -21,6 +22,7 @@ func (s *service) ListSnapshots(_ context.Context, req *adminv1.ListSnapshotsReq
 	row, _ := s.cfg.Store.Status(job.UID)
 	resp := adminv1.ListSnapshotsResponse_builder{DefaultKeep: job.DefaultKeep, DefaultIndependent: job.DefaultIndependent}
 	if i := row.Status.Inventory; !i.At.IsZero() || i.Trouble != "" || i.Scrub != (flink.Scrub{}) {
+		i.Stored = slices.DeleteFunc(slices.Clone(i.Stored), func(part flink.Stored) bool { return isLeftByCheck(part, row.Status.Run) })
 		resp.Inventory = wire.InventoryToProto(i)
 	}
 	if s.cfg.Jobs != nil {
@@ -31,6 +33,13 @@ func (s *service) ListSnapshots(_ context.Context, req *adminv1.ListSnapshotsReq
 	}
 
 	return resp.Build(), nil
+}
+
+// isLeftByCheck reports whether a part is the empty directory of a run that came up beside the job's own, and has written nothing.
+func isLeftByCheck(part flink.Stored, current int32) bool {
+	run, isOfRun := part.RunOf("")
+
+	return isOfRun && run.Run > current && part.Path == "" && part.Bytes == 0
 }
 
 // CreateSnapshot implements JobService.

@@ -81,7 +81,7 @@ func (s *service) showAs(view *store.View, job store.Job, caller report.Rights, 
 		st.Check.Verdict = nil
 		job.Moves, job.Homes = nil, nil
 	}
-	r := report.Of(known.Facts)
+	r := known.report(job)
 	r.Status.History = nil
 	if light {
 		r.Status.Decisions, r.Status.Links, r.Status.Settled = nil, flink.Links{}, nil
@@ -104,6 +104,7 @@ func (s *service) showAs(view *store.View, job store.Job, caller report.Rights, 
 		return lightJob(&job, revision, p)
 	}
 	p.SetFailover(showFailover(job, known))
+	nameFilesInStatus(p, job)
 	if cost := s.cfg.Store.Cost(job, known.row.ClusterUID); cost != (flink.Cost{}) {
 		p.SetCost(wire.CostToProto(cost))
 	}

@@ -92,7 +92,7 @@ func (s *service) showTenant(view *store.View, t store.Tenant) *adminv1.Tenant {
 		Name: t.Name, HealingRules: wire.RulesToProto(t.HealingRules),
 		Jobs: clamp(view.CountJobs(t.Name)), JobsQuota: t.Quota.Jobs, MemoryQuota: t.Quota.Memory,
 	}
-	if t.Quota.Memory > 0 {
+	if s.cfg.Tenancy != nil {
 		shown.Memory = s.cfg.Tenancy.MemoryOf(view, t)
 	}
 

@@ -103,6 +103,7 @@ type JobSummary struct {
 	Works           bool
 	Recorded        int32
 	Slots, SlotsKey string
+	MayPass         bool
 }
 
 // Reports returns a func for one look at the jobs of a view. They are told as to an operator of their tenant.
@@ -113,7 +114,7 @@ func Reports(cfg Config, view *store.View) func(store.Job) (report.Report, repor
 		known := s.gather(view, job, report.Rights{Operator: true})
 		known.Status.Transitions = nil
 
-		return report.Of(known.Facts), known.Cluster.Freshness
+		return known.report(job), known.Cluster.Freshness
 	}
 }
 
@@ -126,7 +127,7 @@ func Summaries(cfg Config, view *store.View) func(store.Job) JobSummary {
 		sum := JobSummary{
 			Reason: r.Reason, Critical: r.Severity == report.Critical && !r.MayPass, Live: freshness == report.Live, Stale: freshness == report.Stale,
 			Works: r.UpToDate || r.Current && r.Status.State == flink.Running, Recorded: r.Status.RecordedGeneration + r.Status.RecordedRestart,
-			Slots: r.Slots, SlotsKey: r.SlotsKey,
+			Slots: r.Slots, SlotsKey: r.SlotsKey, MayPass: r.MayPass,
 		}
 		if r.Reason != "" {
 			sum.Message = r.Message()

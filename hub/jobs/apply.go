@@ -179,11 +179,18 @@ func (s *Service) unsupplied(t *store.Txn, o outcome, c change, hasHome bool) []
 	if why := s.takesNoUploads(o.home, o.have.UID, spec); why != "" && (o.moves || len(o.have.Spec.Uploads()) == 0) {
 		faults = append(faults, flink.Fault{Field: "spec.cluster", Value: o.home.Name, Remedy: why})
 	}
-	if canReplay, _ := s.offers(o.home.UID, o.have.UID, feed.Replays); !canReplay && spec.StateChange.State == flink.StateReplay {
+	if spec.StateChange.State == flink.StateReplay && !s.canReplay(o, spec) {
 		remedy := fmt.Sprintf("the agent of cluster %s is too old for a replay: the cluster's owner has to upgrade it", o.home.Name)
 		faults = append(faults, flink.Fault{Field: "spec.stateChange.state", Value: flink.StateReplay, Remedy: remedy})
 	}
 	return faults
+}
+
+// canReplay reports whether a job's agent can replay a spec. One that runs unused declarations would not know the request's id.
+func (s *Service) canReplay(o outcome, spec flink.Spec) bool {
+	replays, _ := s.offers(o.home.UID, o.have.UID, feed.Replays)
+	leavesOut, _ := s.offers(o.home.UID, o.have.UID, feed.LeavesOutUnused)
+	return replays && (leavesOut || !spec.HasUnusedDeclarations())
 }
 
 // startsNewVersion reports whether an edit has a cluster with a key start a new version. An edit that suspends the job starts

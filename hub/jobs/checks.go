@@ -41,12 +41,14 @@ func keyOf(o outcome, want flink.Job) checkKey {
 type checkRecord struct {
 	id       string
 	notAfter time.Time
-	result   flink.Check // of a separate check that has ended
+	result   flink.Check   // of a check that has ended, unless the job's status still has it
+	waiting  *waitingCheck // nil: it has had its turn
 
 	// A separate check has an order of its own, which belongs to no job.
-	orderUID    string // empty: it is beside the job's run, or has ended
-	quotaMemory int64
-	proves      string // the message if it passes
+	orderUID       string // empty: it is beside the job's run, or has ended
+	quotaMemory    int64
+	proves         string // the message if it passes
+	isOfSavedState bool   // it compares the spec with the state of a job that does not run
 	// A separate check can hold a Flink for tries. These count all of them, and those that have not ended.
 	tries, open int
 	export      plainExport // zero: its Flink exports nothing
@@ -114,7 +116,7 @@ func whatItProves(cluster string, spec flink.Spec, leavesOutState bool) string {
 	text := fmt.Sprintf("Flink starts in %s and accepts the program. None of its tasks ran", cluster)
 	switch {
 	case leavesOutState:
-		text += ". Whether it can take the job's state is not known, since the job does not run"
+		text += ". Whether it can take the job's state is not known, since the job does not run and has no snapshot"
 	case spec.StartFrom.Snapshot != "":
 		text += ". No state of spec.startFrom is known to be lost"
 	}

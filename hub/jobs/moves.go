@@ -3,6 +3,7 @@ package jobs
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -44,7 +45,7 @@ func (s *Service) Moves(ctx context.Context, failed func(error)) {
 			triesWait = time.Now().Add(yieldEvery)
 		}
 		if time.Now().After(checksWait) {
-			if err := s.endChecks(ctx); err != nil && ctx.Err() == nil {
+			if err := errors.Join(s.endChecks(ctx), s.beginWaitingChecks(ctx)); err != nil && ctx.Err() == nil {
 				checksWait = time.Now().Add(movesRetry)
 				failed(err)
 			}

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
 	"github.com/waterwheel-io/waterwheel/internal/preview"
@@ -35,6 +36,10 @@ func (s *Service) restartsAnyway(t *store.Txn, j store.Job, c change) string {
 		return ""
 	}
 	holder := holderOf(t, j)
+	if leavesOut, _ := s.offers(holder.UID, j.UID, feed.LeavesOutUnused); !leavesOut && before.SQL != after.SQL &&
+		(before.HasUnusedDeclarations() || after.HasUnusedDeclarations()) {
+		return fmt.Sprintf("The job's plan stays, but the agent of %s is older and can restart for any change of a file. Upgrade it first to avoid that.", holder.Name)
+	}
 	if f := s.store.Reported(j, holder.UID).Fallback; f.IsRefused() && !sameVersion(j.Spec, c.want.Spec) {
 		if withdrawsReplay := before.RequestsReplay() && !flink.NeedsNewRun(f.Running.Spec, c.want.Spec); withdrawsReplay {
 			return ""
@@ -73,7 +78,7 @@ func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect 
 	want.Spec = s.withDefaults(want)
 	c := change{want: want, expect: expect, heard: s.heard(want.Tenant, want.Name), faults: s.faultsOf(want)}
 	var p Preview
-	var before flink.Spec
+	var before flink.Job
 	err := s.store.Rehearse(func(t *store.Txn) error {
 		o, err := s.check(t, &c)
 		switch {
@@ -83,6 +88,7 @@ func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect 
 			p = Preview{Result: Unchanged, Outcome: preview.Outcome{Action: preview.Nothing, Check: preview.Check{State: preview.NotNeeded}}}
 			asked := s.RequestsOf(t, o.have)
 			p.Outcome.Warnings = asked.After(asked.Job.History)
+			p.Outcome.Verdict = preview.OfUnchanged(s.store.Reported(o.have, holderOf(t, o.have).UID).Job)
 		default:
 			edit := s.editOf(t, o, c)
 			p = Preview{Result: Created, Outcome: edit.Outcome(s.knownCheck(t, edit, o, c))}
@@ -91,7 +97,7 @@ func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect 
 			p.Outcome.Effects = append(p.Outcome.Effects, o.displaced)
 		}
 		if o.exists && !o.same {
-			p.Result, before = Configured, o.have.Spec
+			p.Result, before = Configured, o.have.Job
 		}
 		_, err = s.saveEdit(t, o, c, who, strings.Repeat("0", 32))
 		return err
@@ -100,10 +106,12 @@ func (s *Service) Preview(_ context.Context, who string, want flink.Job, expect 
 		return Preview{}, fmt.Errorf("preview job %s: %w", object(want.Tenant, want.Name), err)
 	}
 	if p.Result == Configured {
-		p.Changes, p.Lines = flink.Changes(before, c.want.Spec), preview.LineChanges(before, c.want.Spec)
+		p.Changes = append(flink.NoteChanges(before, c.want), flink.Changes(before.Spec, c.want.Spec)...)
+		p.Lines = preview.LineChanges(before.Spec, c.want.Spec)
 	}
 	if p.Result != Unchanged {
 		p.Outcome.Effects = append(p.Outcome.Effects, flink.Notes(want.Spec)...)
+		p.Outcome.Warnings = append(p.Outcome.Warnings, flink.SQLWarnings(want.Spec.SQL)...)
 	}
 	p.Outcome.Warnings = append(p.Outcome.Warnings, want.Spec.MemoryWarnings(c.heard)...)
 	p.Effects = slices.Concat(p.Outcome.Warnings, p.Outcome.Effects)
@@ -118,6 +126,9 @@ func (s *Service) editOf(t *store.Txn, o outcome, c change) preview.Edit {
 		e.Job, e.RestartsAnyway = s.jobNow(t, o.have, c.heard), s.restartsAnyway(t, o.have, c)
 		rescales, _ := s.offers(o.home.UID, o.have.UID, feed.RescalesInPlace)
 		e.OlderAgent = !rescales
+		if c.heard.State == flink.Suspended {
+			e.Job.Ran = new(s.specThatRan(s.store.Reported(o.have, o.home.UID), o.home.UID))
+		}
 		if e.Job.MayHaveState {
 			from = namedPath{}
 		}
@@ -140,6 +151,9 @@ func (s *Service) knownCheck(t *store.Txn, e preview.Edit, o outcome, c change) 
 	if c.heard.Check.ID == r.id {
 		result = c.heard.Check
 	}
+	if r.isOfSavedState {
+		result.RefusedChange = history.Offered(e.Job.History, result.RefusedChange, flink.IntentID{})
+	}
 	hasEnded := c.heard.State == flink.Failed || c.heard.State == flink.Finished
 	isBeside := !hasEnded && slices.ContainsFunc(due(o.have.Requests, t.Now()), func(q flink.Request) bool { return q.ID == r.id })
 	switch {
@@ -147,7 +161,7 @@ func (s *Service) knownCheck(t *store.Txn, e preview.Edit, o outcome, c change) 
 		check.State, check.Result = preview.Passed, result
 	case result.Done:
 		check.State, check.Result = preview.NotPassed, result
-	case r.orderUID != "" || isBeside:
+	case r.orderUID != "" || isBeside || r.waiting != nil:
 		check.State, check.Result = preview.Checking, flink.Check{ID: r.id}
 	}
 	return check

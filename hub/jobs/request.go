@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/flink/retain"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -47,13 +46,11 @@ func (s *Service) Check(ctx context.Context, who string, want flink.Job, notAfte
 		if r == nil {
 			return nil, nil
 		}
-		id = retain.FreshID(j.Requests, t.Now())
+		r.ID, r.NotAfter = s.checks.freshID(j, t.Now()), orSoon(notAfter, t.Now())
+		var requests []flink.Request
+		id, requests, err = s.lineUp(t, j, keyOf(o, c.want), waitingCheck{who: who, request: *r, since: t.Now()})
 		t.Note("check " + id)
-		r.ID, r.NotAfter = id, orSoon(notAfter, t.Now())
-		if key := keyOf(o, c.want); !s.checks.isSeparate(key) {
-			s.checks.put(key, checkRecord{id: id, notAfter: r.NotAfter.Add(resultLasts)})
-		}
-		return []flink.Request{*r}, nil
+		return requests, err
 	})
 	return id, err
 }

@@ -105,12 +105,13 @@ func TestOnlyAChangeThatRestartsTheJobIsCheckedInItsCluster(t *testing.T) {
 	if _, err := check(func(s *flink.Spec) { s.Parallelism = -1 }); err == nil {
 		t.Error("a bad spec was taken")
 	}
-	for _, n := range []int32{4, 8} { // the later one counts
+	for _, n := range []int32{4, 8} {
 		id, err := check(func(s *flink.Spec) { s.Parallelism = n })
 		_, o := w.order(t, j.UID)
 		if err != nil || id == "" || len(o.Requests) != 1 || o.Requests[0].ID != id || o.Requests[0].Spec.Parallelism != n || o.Spec.Parallelism != 2 {
 			t.Errorf("%q, %v; order %+v", id, err, o)
 		}
+		w.report(t, j.UID, flink.Status{Check: flink.Check{ID: id, Done: true}})
 	}
 }
 

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -85,12 +87,16 @@ func (s *Service) orderSeparateCheck(t *store.Txn, key checkKey, e preview.Edit,
 	}
 	spec := e.Want
 	spec.Cluster, spec.State = e.Cluster.Name, flink.StateRunning
+	saved := e.SavedState()
 	if e.TakesState() {
-		spec.StartFrom = flink.StartFrom{} // it counts only for the first start
+		spec.StartFrom = flink.StartFrom{Snapshot: saved} // the spec's own counts only for the first start
+	}
+	if saved != "" {
+		spec.StateChange = history.AsLauncherKnows(e.Job.History, spec.StateChange)
 	}
 	r := checkRecord{
 		id: uid[:12], orderUID: uid, notAfter: t.Now().Add(soon), quotaMemory: spec.MemoryBytes(),
-		proves: whatItProves(e.Cluster.Name, spec, e.TakesState()),
+		proves: whatItProves(e.Cluster.Name, e.Want, e.TakesState()), isOfSavedState: saved != "",
 	}
 	if !notAfter.IsZero() && notAfter.Before(r.notAfter) {
 		r.notAfter = notAfter
@@ -205,7 +211,7 @@ func (s *Service) endChecks(ctx context.Context) error {
 			errs = append(errs, fmt.Errorf("end the check of job %s: %w", audit.Object, err))
 		case justOrdered:
 		case result.Done:
-			s.checks.put(key, checkRecord{id: r.id, result: result, notAfter: time.Now().Add(resultLasts)})
+			s.checks.put(key, checkRecord{id: r.id, result: result, notAfter: time.Now().Add(resultLasts), isOfSavedState: r.isOfSavedState})
 		default:
 			s.checks.put(key, checkRecord{}) // it has expired
 		}
@@ -222,6 +228,9 @@ func (r checkRecord) answer(said store.StatusRow) flink.Check {
 		return flink.Check{}
 	case c.Passed && r.isForExport():
 		return r.exportResult(said.Status.Inventory)
+	case c.Passed && r.isOfSavedState:
+		c.Message = cmp.Or(c.Message, "The new version starts, and no state is known to be lost. The cluster's agent is too old to prove more")
+		return c
 	case c.Passed:
 		c.Message = r.proves
 		return c

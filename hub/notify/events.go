@@ -27,6 +27,7 @@ const (
 	jobStopped        = "job.stopped"
 	jobFinding        = "job.finding"
 	jobSlot           = "job.slot"
+	jobAttention      = "job.attention"
 	clusterLost       = "cluster.lost"
 	clusterBack       = "cluster.back"
 	testEvent         = "test"
@@ -34,7 +35,7 @@ const (
 
 // eventTypes are those that a webhook can choose from.
 var eventTypes = []string{
-	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, jobFinding, jobSlot,
+	failoverWaiting, failoverStarted, failoverBlocked, failoverCompleted, jobRolledBack, jobStopped, jobFinding, jobSlot, jobAttention,
 	clusterLost, clusterBack, rolloutStarted, rolloutHalted, rolloutFinished, tokenExpiring, hubCredentialExpiring,
 }
 
@@ -54,6 +55,7 @@ type Summary struct {
 	Works           bool   // it runs, or rests as its spec says
 	Recorded        int32  // generation + restart that its agent has recorded; it grows with each edit and restart
 	Slots, SlotsKey string // see report.Report
+	MayPass         bool   // it does not work, and may recover by itself
 }
 
 // moment is when the hub looks.
@@ -71,9 +73,10 @@ type jobFacts struct {
 // jobEvents returns what a tenant has not been told about a job, and its notice after that.
 func jobEvents(told store.Notice, j jobFacts, at moment) (store.Notice, []store.Event) {
 	events := slices.Concat(failoverEvents(&told, j, at), rollbackEvents(&told, j, at.now), stopEvents(&told, j, at.now),
-		findingEvents(&told, j, at.now), slotEvents(&told, j, at.now))
+		findingEvents(&told, j, at.now), slotEvents(&told, j, at.now), attentionEvents(&told, j, at))
 	for i := range events {
 		e := &events[i]
+		e.Message = inTenant(e.Message, j.Tenant)
 		e.ID, e.Job, e.Cluster = digest(j.UID, e.Type, e.By, e.At.UnixNano()), j.Name, cmp.Or(e.Cluster, j.cluster)
 	}
 

@@ -125,14 +125,15 @@ func TestARollbackIsToldOnceAndARefusedEditIsNone(t *testing.T) {
 
 func TestAStopIsToldAgainOnlyAfterWorkOrAPersonsTry(t *testing.T) {
 	s, stopped := newStory(t), Summary{Live: true, Critical: true, Reason: "Failing", Recorded: 2}
-	s.sees(Summary{Live: true, Reason: "Stalled"}) // it runs
-	s.sees(Summary{Live: true, Critical: true, Reason: "PossibleLoss"})
+	s.sees(Summary{Live: true, Reason: "Stalled"}, jobAttention) // it runs
+	s.sees(Summary{Live: true, Critical: true, Reason: "PossibleLoss"}, jobAttention)
 	s.sees(Summary{Stale: true, Critical: true, Reason: "Failed"}) // an old report on disk
 	s.sees(stopped, jobStopped)
 	s.sees(Summary{Live: true, Recorded: 2}) // the agent tries again
 	s.sees(stopped)
 	stopped.Recorded++
 	s.sees(stopped, jobStopped)
+	s.at.now = s.at.now.Add(attentionRests)
 	s.sees(works)
 	if s.told != (store.Notice{}) {
 		t.Errorf("a job that works keeps %+v", s.told)

@@ -91,6 +91,8 @@ func title(tenant string, e store.Event) string {
 		return fmt.Sprintf("%s needs a person: it has stopped in %s", job, e.Cluster)
 	case jobFinding:
 		return job + " needs a person: it loses rows or writes none, or soon will"
+	case jobAttention:
+		return fmt.Sprintf("%s needs a person: %s", job, e.Reason)
 	case jobSlot:
 		return job + " needs a person: PostgreSQL keeps its log for a replication slot that the job does not read"
 	case clusterLost:

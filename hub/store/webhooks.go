@@ -55,18 +55,20 @@ type Delivery struct {
 
 // Notice is what the webhooks of a tenant have been told about one job, cluster, rollout or credential. It is saved with the events that tell it.
 type Notice struct {
-	Failover   string   `json:",omitzero"` // id of the last one that started
-	Blocked    bool     `json:",omitzero"` // that failover
-	Completed  bool     `json:",omitzero"` // the same
-	Waiting    bool     `json:",omitzero"` // for a failover
-	Rollback   Revision `json:",omitzero"` // of the last one by a person
-	RolledBack string   `json:",omitzero"` // hash of why the agent rolled the job back, while that stands
-	Stopped    int32    `json:",omitzero"` // 1 + generation + restart with which the job stopped, until it works again
-	Finding    string   `json:",omitzero"` // its kind, while the job needs a person for it
-	Slots      string   `json:",omitzero"` // the key of the slots that need a person
-	Lost       bool     `json:",omitzero"`
-	Rollout    string   `json:",omitzero"` // its state, and since when
-	Expires    int64    `json:",omitzero"` // Unix time of the end of a credential
+	Failover    string   `json:",omitzero"` // id of the last one that started
+	Blocked     bool     `json:",omitzero"` // that failover
+	Completed   bool     `json:",omitzero"` // the same
+	Waiting     bool     `json:",omitzero"` // for a failover
+	Rollback    Revision `json:",omitzero"` // of the last one by a person
+	RolledBack  string   `json:",omitzero"` // hash of why the agent rolled the job back, while that stands
+	Stopped     int32    `json:",omitzero"` // 1 + generation + restart with which the job stopped, until it works again
+	Finding     string   `json:",omitzero"` // its kind, while the job needs a person for it
+	Slots       string   `json:",omitzero"` // the key of the slots that need a person
+	Attention   string   `json:",omitzero"` // the reason that no other event has told of
+	AttentionAt int64    `json:",omitzero"` // Unix time of that
+	Lost        bool     `json:",omitzero"`
+	Rollout     string   `json:",omitzero"` // its state, and since when
+	Expires     int64    `json:",omitzero"` // Unix time of the end of a credential
 }
 
 // Rollback is a person's return to an earlier spec of a job.

@@ -8,6 +8,7 @@ import (
 
 	"connectrpc.com/connect/v2"
 	"github.com/spf13/cobra"
+	"google.golang.org/protobuf/proto"
 
 	"github.com/waterwheel-io/waterwheel/internal/manifest"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
@@ -29,6 +30,7 @@ func (a *app) applyCmd() *cobra.Command {
 	var dry, check bool
 	var wait rollout
 	var prune pruning
+	var form output
 	cmd := &cobra.Command{
 		Use: "apply -f FILE", Short: "Create or update jobs from manifests", Args: args(0, 0),
 		Example: "  waterwheel apply -f job.yaml --wait\n  waterwheel get job clicks -o yaml | waterwheel apply -f -\n" +
@@ -37,21 +39,36 @@ func (a *app) applyCmd() *cobra.Command {
 			if err := prune.check(cmd); err != nil {
 				return err
 			}
-			return a.withManifests(cmd, args, files, func(h *hub, all []document) error {
-				docs, err := prune.chosen(cmd, all)
-				if err != nil {
-					return err
-				}
-				switch pruned, many, err := h.undeclared(cmd.Context(), prune, all, docs); {
-				case err != nil:
-					return err
-				case dry:
-					return previewPruned(cmd, pruned, h.previewAll(cmd, docs, checking{true, check, wait.timeout}))
-				case check:
-					return usagef("--check needs --dry-run")
-				default:
-					return a.applyAndPrune(cmd, h, docs, wait, pruned, many && !prune.yes)
-				}
+			verdicts, applied := &diffReport{form: form}, new(applyReport)
+			apply := func() error {
+				return a.withManifests(cmd, args, files, func(h *hub, all []document) error {
+					docs, err := prune.chosen(cmd, all)
+					if err != nil {
+						return err
+					}
+					if form == asJSON {
+						h.applied = applied
+					}
+					switch pruned, many, err := h.undeclared(cmd.Context(), prune, all, docs); {
+					case err != nil:
+						return err
+					case dry:
+						return previewPruned(cmd, pruned, h.previewAll(cmd, docs, checking{true, check, wait.timeout}, verdicts))
+					case check:
+						return usagef("--check needs --dry-run")
+					default:
+						return a.applyAndPrune(cmd, h, docs, wait, pruned, many && !prune.yes)
+					}
+				})
+			}
+			switch {
+			case dry && prune.wanted && form == asJSON:
+				return usagef("-o json does not list the jobs that --prune would delete: use --dry-run without one of them")
+			case dry:
+				return verdicts.around(cmd, apply)
+			}
+			return besideJSON(cmd, form, apply, func(failure string) proto.Message {
+				return adminv1.ApplyOutput_builder{Jobs: applied.jobs, Error: failure}.Build()
 			})
 		},
 	}
@@ -60,7 +77,7 @@ func (a *app) applyCmd() *cobra.Command {
 	wait.flags(cmd, "each job")
 	prune.flags(cmd)
 	checkFlags(cmd, &check, nil)
-	return cmd
+	return jsonFlag(cmd, &form, "an ApplyOutput, or with --dry-run a DiffOutput")
 }
 
 // withManifests reads all files before the hub is asked for anything.
@@ -125,8 +142,9 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error 
 	var applied []*flinkv1.Job
 	from := map[*flinkv1.Job]document{}
 	for d, a := range h.answers(cmd.Context(), docs) {
-		if a.err != nil {
-			failed.add(h.inTenant(d.Value.GetMetadata().GetTenant(), h.explain(cmd.Context(), a.err)))
+		refusal := h.inTenant(d.Value.GetMetadata().GetTenant(), h.explain(cmd.Context(), a.err))
+		if h.applied.add(d, a.ApplyJobResponse, refusal); refusal != nil {
+			failed.add(refusal)
 			if failed.fatal() {
 				break
 			}
@@ -139,8 +157,12 @@ func (h *hub) applyAll(cmd *cobra.Command, docs []document, wait rollout) error 
 		if failed.fatal() {
 			break
 		}
-		if err := h.followRollout(cmd, j, wait); err != nil {
-			failed.add(h.inTenant(j.GetMetadata().GetTenant(), inFile(from[j], h.explain(cmd.Context(), err))))
+		err := h.inTenant(j.GetMetadata().GetTenant(), inFile(from[j], h.explain(cmd.Context(), h.followRollout(cmd, j, wait))))
+		if wait.wait || wait.settled {
+			h.applied.addWait(cmd.Context(), h, j, err)
+		}
+		if err != nil {
+			failed.add(err)
 		}
 	}
 	return failed.err()

@@ -89,7 +89,7 @@ func (a *app) commands(extra ...*cobra.Command) *cobra.Command {
 	root.AddCommand(a.loginCmd(), a.logoutCmd(), a.whoamiCmd(), a.tokenCmd(), a.consoleCmd())
 	root.AddCommand(a.rootCmd(), a.roleCmd(), a.rolloutCmd(), a.secretCmd(), a.undeleteCmd())
 	root.AddCommand(a.editCmd(), a.stateCmd(suspension), a.stateCmd(resumption))
-	root.AddCommand(a.tryCmd(), a.logsCmd(), a.uiCmd(), a.webhookCmd())
+	root.AddCommand(a.tryCmd(), a.discoverCmd(), a.logsCmd(), a.uiCmd(), a.webhookCmd())
 	build.AddFlag(root, a.version)
 	extra = append(extra, build.Command("waterwheel", a.version))
 	for _, c := range extra {

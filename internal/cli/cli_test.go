@@ -325,7 +325,7 @@ func TestExitCodesSayWhatWentWrong(t *testing.T) {
 		"name of another kind":  {nil, "why cluster/x", ExitUsage, "is not the name of a job"},
 		"tenant made":           {nil, "tenant create team-b", ExitOK, "tenant/team-b created"},
 		"tenant there":          {nil, "tenant create tenant/default", ExitOK, "tenant/default unchanged"},
-		"tenants":               {nil, "get tenants --tenant team-a", ExitOK, "NAME      CURRENT   JOBS   MEMORY\ndefault   -         0      -\nteam-a    *         0      -\n"},
+		"tenants":               {nil, "get tenants --tenant team-a", ExitOK, "NAME      CURRENT   JOBS   MEMORY\ndefault   -         0      0\nteam-a    *         0      0\n"},
 		"tenants at an old hub": {nil, "cluster invite eu-9 --tenants team-a", ExitError, "too old for --tenants"},
 		"no tenants":            {nil, "cluster invite eu-9 --tenants=", ExitUsage, "--tenants is empty"},
 		"audit of an old hub":   {nil, "audit", ExitError, "too old for the audit log"},

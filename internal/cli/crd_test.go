@@ -16,7 +16,7 @@ import (
 const crdFieldsFile = "../../charts/waterwheel-controller/files/spec-fields.json"
 
 // notInObjects are the fields that name a file beside the manifest. The controller has no files.
-var notInObjects = []string{"spec.sqlFile", "spec.pythonFile", "spec.files.fromFile", "spec.jar.file", "spec.jar.libraries.file"}
+var notInObjects = []string{"spec.sqlFile", "spec.sqlFiles", "spec.pythonFile", "spec.files.fromFile", "spec.jar.file", "spec.jar.libraries.file"}
 
 // crdField describes a field of the Job CRD, and restricts nothing. With a type the API server would refuse objects that it took
 // before, without Nullable it would drop nulls, and without KeepsUnknown the fields of a newer hub.

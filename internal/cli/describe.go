@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/types/known/timestamppb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/sql"
 	"github.com/waterwheel-io/waterwheel/internal/summary"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
@@ -20,7 +21,8 @@ import (
 )
 
 func (a *app) describeCmd() *cobra.Command {
-	return &cobra.Command{
+	var form output
+	cmd := &cobra.Command{
 		Use: "describe job|cluster|move NAME", Short: "Show everything about a job, a cluster, or the moves of a job", Args: args(1, 2),
 		Example: "  waterwheel describe job clicks\n  waterwheel describe cluster eu-1\n  waterwheel describe move clicks",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -32,6 +34,13 @@ func (a *app) describeCmd() *cobra.Command {
 				return usagef("usage: waterwheel describe job NAME")
 			}
 			return a.run(func(cmd *cobra.Command, h *hub, _ []string) error {
+				if form == asJSON {
+					all, err := h.description(cmd.Context(), kind, name)
+					if err != nil {
+						return err
+					}
+					return form.one(cmd.OutOrStdout(), all)
+				}
 				p := &sheet{now: a.now()}
 				if err := p.describe(cmd.Context(), h, kind, name); err != nil {
 					if notFound(err) && kind == "jobs" {
@@ -44,6 +53,7 @@ func (a *app) describeCmd() *cobra.Command {
 			})(cmd, args)
 		},
 	}
+	return jsonFlag(cmd, &form, "a JobDescription or a ClusterDescription")
 }
 
 // sheet is a description being written.
@@ -157,6 +167,7 @@ func (p *sheet) spec(job string, s *flinkv1.JobSpec) {
 	p.field("Libraries", "%s", strings.Join(libraries, ", "))
 	p.field("Entry class", "%s", s.GetJar().GetEntryClass())
 	p.field("Arguments", "%s", strings.Join(s.GetJar().GetArgs(), " "))
+	p.field("SQL files", "%s", strings.Join(sql.FilesOf(s.GetSql()).Names(), ", "))
 	for name, text := range map[string]string{"SQL": s.GetSql(), "Python": s.GetPython()} { // a job has one of them
 		if lines := strings.Count(strings.TrimSpace(text), "\n"); text != "" {
 			p.field(name, "%d lines; `waterwheel get job %s -o yaml` shows them", lines+1, job)

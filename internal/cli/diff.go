@@ -25,6 +25,7 @@ func (a *app) diffCmd() *cobra.Command {
 	var check bool
 	var timeout time.Duration
 	var many newFlink
+	var verdicts diffReport
 	cmd := &cobra.Command{
 		Use: "diff -f FILE", Short: "Show what apply would change, and what that does to the jobs", Args: args(0, 0),
 		Long: `Show what apply would change, and what that does to the jobs. Nothing is changed.
@@ -32,26 +33,38 @@ func (a *app) diffCmd() *cobra.Command {
 With --check, the job's cluster also starts the new version beside the running job, runs main() and compares the state, and
 then ends it again. The job keeps running. This needs memory for both. For each statement of SQL, or each operator of another
 program, it shows whether it keeps its state, starts empty or cannot keep it, or that this is not known. For a job
-that is new or does not run, the cluster checks the program alone, and starts no task.
+that does not run, the cluster compares the new version with its saved state, and starts no task.
+
+With -o json, each job has a verdict: Unchanged, New, KeepsState, LosesState, NotKnown or Refused. -o markdown gives a comment
+for a pull request.
 
 ` + checkHelp + `
 
-Exit status: 0 nothing would change, 1 something would, 2 the change is refused.`,
-		Example: "  waterwheel diff -f job.yaml --check\n  waterwheel diff --check -l team=ads --flink-version 2.3",
+Exit status: 0 nothing would change, 1 something would, 2 the change is refused. With --require state: 0 each job is
+Unchanged, New or KeepsState, 2 one is not. No error exits with 0.`,
+		Example: "  waterwheel diff -f job.yaml --check\n  waterwheel diff -f jobs/ --check --require state -o markdown\n" +
+			"  waterwheel diff --check -l team=ads --flink-version 2.3",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := many.validate(cmd, files); err != nil {
+			if err := cmp.Or(many.validate(cmd, files), verdicts.validate(check)); err != nil {
 				return err
 			}
-			if many.checking = (checking{true, check, timeout}); many.version != "" {
+			switch many.checking = (checking{true, check, timeout}); {
+			case many.version != "" && (verdicts.form != asTable || verdicts.require != ""):
+				return usagef("use -o and --require with -f, not with --flink-version")
+			case many.version != "":
 				return a.run(func(cmd *cobra.Command, h *hub, _ []string) error { return a.tryNewFlink(cmd, h, many) })(cmd, args)
 			}
-			return a.withManifests(cmd, args, files, func(h *hub, docs []document) error {
-				return h.previewAll(cmd, docs, checking{true, check, timeout})
+			return verdicts.around(cmd, func() error {
+				return a.withManifests(cmd, args, files, func(h *hub, docs []document) error {
+					return h.previewAll(cmd, docs, many.checking, &verdicts)
+				})
 			})
 		},
 	}
 	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "file, directory, or - for stdin; can be repeated")
 	checkFlags(cmd, &check, &timeout)
+	cmd.Flags().StringVarP((*string)(&verdicts.form), "output", "o", "", "json, which prints a DiffOutput, or markdown")
+	cmd.Flags().StringVar(&verdicts.require, "require", "", "state: with --check, exit with 0 only if no job can lose state")
 	many.flags(cmd)
 	return cmd
 }
@@ -71,7 +84,7 @@ func checkFlags(cmd *cobra.Command, check *bool, timeout *time.Duration) {
 }
 
 // previewAll shows what each manifest would change. It fails quietly with ExitError if one would.
-func (h *hub) previewAll(cmd *cobra.Command, docs []document, check checking) error {
+func (h *hub) previewAll(cmd *cobra.Command, docs []document, check checking, verdicts *diffReport) error {
 	if check.wanted {
 		if err := h.supply(cmd, docs); err != nil {
 			return err
@@ -81,25 +94,24 @@ func (h *hub) previewAll(cmd *cobra.Command, docs []document, check checking) er
 	changes := false
 	for _, d := range docs {
 		resp, err := h.jobs.PreviewJob(cmd.Context(), adminv1.PreviewJobRequest_builder{Job: d.Value}.Build())
-		if unknownCall(err) {
+		switch {
+		case unknownCall(err):
 			return exitf(ExitError, "the hub at %s is too old to show changes beforehand: upgrade it", h.server)
+		case err != nil:
+			err = h.inTenant(d.Value.GetMetadata().GetTenant(), h.explain(cmd.Context(), h.refusedManifest(cmd.Context(), d, err)))
+		default:
+			changes = changes || resp.GetResult() != "unchanged"
+			resp, err = h.previewOne(cmd, d.Value, resp, check)
+			err = inFile(d, h.explain(cmd.Context(), err))
 		}
-		if err != nil {
-			failed.add(h.inTenant(d.Value.GetMetadata().GetTenant(), h.explain(cmd.Context(), h.refusedManifest(cmd.Context(), d, err))))
-			if failed.fatal() {
-				break
-			}
-			continue
+		if err = verdicts.add(d, resp, err); err != nil {
+			failed.add(err)
 		}
-		changes = changes || resp.GetResult() != "unchanged"
-		if err := h.previewOne(cmd, d.Value, resp, check); err != nil {
-			failed.add(inFile(d, err))
+		if failed.fatal() {
+			break
 		}
 	}
-	if err := failed.err(); err != nil || !changes {
-		return err
-	}
-	return &exitError{code: ExitError}
+	return verdicts.conclude(failed, changes)
 }
 
 // checkChange checks a change in the job's cluster. One that the job has, and that was refused there, is refused again.

@@ -75,7 +75,9 @@ func (p *sheet) tree(g *flinkv1.Graph) {
 
 func stepCells(lead string, s *flinkv1.Step, g *flinkv1.Graph) []cell {
 	name := strings.TrimSpace(s.GetTitle() + " " + s.GetDetail())
-	if s.GetLine() > 0 {
+	if s.GetPlace() != "" {
+		name += fmt.Sprintf(" (%s)", oneLine(s.GetPlace()))
+	} else if s.GetLine() > 0 {
 		name += fmt.Sprintf(" (line %d)", s.GetLine())
 	}
 	var watermark, state, late string

@@ -48,9 +48,13 @@ func textBeside(from, name string) (string, error) {
 }
 
 // programBeside is the same of a program. However an editor saved it, the job gets the same text, and does not restart for it.
-func programBeside(from, name string) (string, error) {
-	path, text, err := readBelow(from, name)
+func programBeside(from, name string) (string, error) { return asProgram(readBelow(from, name)) }
+
+func asProgram(path string, text []byte, err error) (string, error) {
 	text = bytes.ReplaceAll(manifest.Unmarked(text), []byte("\r\n"), []byte("\n"))
+	if endsLinesInCR := !bytes.Contains(bytes.TrimSuffix(text, []byte("\n")), []byte("\n")); endsLinesInCR {
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
+	}
 	if err == nil && !utf8.Valid(text) {
 		err = fmt.Errorf("%s: is not text in UTF-8: save it in that encoding", path)
 	}
@@ -61,18 +65,21 @@ func readBelow(from, name string) (path string, data []byte, err error) {
 	if !filepath.IsLocal(name) {
 		return "", nil, fmt.Errorf("%q: must be a path below the directory of the manifest", name)
 	}
-	path = filepath.Join(filepath.Dir(from), name)
+	return readAtMost(filepath.Join(filepath.Dir(from), name), flink.MaxFileBytes)
+}
+
+func readAtMost(path string, most int) (_ string, data []byte, err error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return path, nil, fmt.Errorf("%s: %w", path, reason(err))
 	}
 	defer file.Close()
-	data, err = io.ReadAll(io.LimitReader(file, flink.MaxFileBytes+1))
+	data, err = io.ReadAll(io.LimitReader(file, int64(most)+1))
 	switch {
 	case err != nil:
 		return path, nil, fmt.Errorf("%s: %w", path, reason(err))
-	case len(data) > flink.MaxFileBytes:
-		return path, nil, fmt.Errorf("%s: is larger than %d bytes: put it into the image or into object storage", path, flink.MaxFileBytes)
+	case len(data) > most:
+		return path, nil, fmt.Errorf("%s: is larger than %d bytes: put it into the image or into object storage", path, most)
 	}
 	return path, data, nil
 }

@@ -9,7 +9,7 @@ import (
 
 // helpGroups are the headings in --help, with their commands. A command that is in none stands under the last.
 var helpGroups = []struct{ title, commands string }{
-	{"Change jobs:", "try test apply diff edit secret suspend resume restart rollout rollback allow-change withdraw acknowledge delete undelete wait"},
+	{"Change jobs:", "discover try test apply diff edit secret suspend resume restart rollout rollback allow-change withdraw acknowledge delete undelete wait"},
 	{"Look at jobs:", "get describe why logs ui console top history decisions webhook"},
 	{"State and moves:", "snapshot seek move dr convert import"},
 	{"Clusters:", "cluster cordon uncordon drain rebalance failover"},

@@ -61,12 +61,15 @@ type hub struct {
 	backups  adminv1connect.RecoveryServiceClient // its calls may take any time
 	inspect  adminv1connect.InspectServiceClient  // the same
 	tries    adminv1connect.TryServiceClient      // the same
-	name     string                               // of the context
-	server   string
-	keysFile string // has the known sealing keys; empty: none are remembered
-	tenant   string
-	warning  *hubWarning
-	knock    func(context.Context) error // connects, says nothing, and tells why that failed
+
+	discoveries adminv1connect.DiscoverServiceClient // the same
+	applied     *applyReport                         // nil: nobody asks for it
+	name        string                               // of the context
+	server      string
+	keysFile    string // has the known sealing keys; empty: none are remembered
+	tenant      string
+	warning     *hubWarning
+	knock       func(context.Context) error // connects, says nothing, and tells why that failed
 }
 
 // dial prepares to call the hub of a context. Nothing is connected before the first call.
@@ -100,6 +103,7 @@ func connectTo(c Context, proof credentials) *hub {
 		&http.Client{Transport: transport}, "https://"+c.Hub, connecthttp.WithReadMaxBytes(maxAnswer)))
 	h.backups, h.inspect = adminv1connect.NewRecoveryServiceClient(patient), adminv1connect.NewInspectServiceClient(patient)
 	h.watches, h.tries = adminv1connect.NewFleetServiceClient(patient), adminv1connect.NewTryServiceClient(patient)
+	h.discoveries = adminv1connect.NewDiscoverServiceClient(patient)
 	h.name, h.server, h.tenant = c.Name, c.Hub, orDefault(c.Tenant)
 	h.warning, h.uploader = transport, newUploader(c, proof)
 	h.knock = func(ctx context.Context) error { return knock(ctx, c.Hub, config) }
@@ -138,35 +142,37 @@ func knock(ctx context.Context, address string, config *tls.Config) error {
 
 func newHub(client *connect.Client) *hub {
 	return &hub{
-		tries:    adminv1connect.NewTryServiceClient(client),
-		jobs:     adminv1connect.NewJobServiceClient(client),
-		actions:  adminv1connect.NewJobActionServiceClient(client),
-		changes:  adminv1connect.NewStateChangeServiceClient(client),
-		seeks:    adminv1connect.NewSeekServiceClient(client),
-		findings: adminv1connect.NewFindingServiceClient(client),
-		requests: adminv1connect.NewRequestServiceClient(client),
-		previews: adminv1connect.NewPreviewServiceClient(client),
-		history:  adminv1connect.NewHistoryServiceClient(client),
-		graphs:   adminv1connect.NewGraphServiceClient(client),
-		deleted:  adminv1connect.NewDeletedJobServiceClient(client),
-		roles:    adminv1connect.NewRoleServiceClient(client),
-		secrets:  adminv1connect.NewSecretServiceClient(client),
-		uploads:  adminv1connect.NewUploadServiceClient(client),
-		rollouts: adminv1connect.NewRolloutServiceClient(client),
-		checks:   adminv1connect.NewRehearsalServiceClient(client),
-		removals: adminv1connect.NewTenantRemovalServiceClient(client),
-		clusters: adminv1connect.NewClusterServiceClient(client),
-		tenants:  adminv1connect.NewTenantServiceClient(client),
-		tenancy:  adminv1connect.NewTenancyServiceClient(client),
-		audit:    adminv1connect.NewAuditServiceClient(client),
-		webhooks: adminv1connect.NewWebhookServiceClient(client),
-		admins:   adminv1connect.NewAdminServiceClient(client),
-		access:   adminv1connect.NewAccessServiceClient(client),
-		roots:    adminv1connect.NewRootServiceClient(client),
-		recovery: adminv1connect.NewRecoveryServiceClient(client),
-		backups:  adminv1connect.NewRecoveryServiceClient(client),
-		inspect:  adminv1connect.NewInspectServiceClient(client),
-		tenant:   flink.DefaultTenant,
+		tries: adminv1connect.NewTryServiceClient(client),
+
+		discoveries: adminv1connect.NewDiscoverServiceClient(client),
+		jobs:        adminv1connect.NewJobServiceClient(client),
+		actions:     adminv1connect.NewJobActionServiceClient(client),
+		changes:     adminv1connect.NewStateChangeServiceClient(client),
+		seeks:       adminv1connect.NewSeekServiceClient(client),
+		findings:    adminv1connect.NewFindingServiceClient(client),
+		requests:    adminv1connect.NewRequestServiceClient(client),
+		previews:    adminv1connect.NewPreviewServiceClient(client),
+		history:     adminv1connect.NewHistoryServiceClient(client),
+		graphs:      adminv1connect.NewGraphServiceClient(client),
+		deleted:     adminv1connect.NewDeletedJobServiceClient(client),
+		roles:       adminv1connect.NewRoleServiceClient(client),
+		secrets:     adminv1connect.NewSecretServiceClient(client),
+		uploads:     adminv1connect.NewUploadServiceClient(client),
+		rollouts:    adminv1connect.NewRolloutServiceClient(client),
+		checks:      adminv1connect.NewRehearsalServiceClient(client),
+		removals:    adminv1connect.NewTenantRemovalServiceClient(client),
+		clusters:    adminv1connect.NewClusterServiceClient(client),
+		tenants:     adminv1connect.NewTenantServiceClient(client),
+		tenancy:     adminv1connect.NewTenancyServiceClient(client),
+		audit:       adminv1connect.NewAuditServiceClient(client),
+		webhooks:    adminv1connect.NewWebhookServiceClient(client),
+		admins:      adminv1connect.NewAdminServiceClient(client),
+		access:      adminv1connect.NewAccessServiceClient(client),
+		roots:       adminv1connect.NewRootServiceClient(client),
+		recovery:    adminv1connect.NewRecoveryServiceClient(client),
+		backups:     adminv1connect.NewRecoveryServiceClient(client),
+		inspect:     adminv1connect.NewInspectServiceClient(client),
+		tenant:      flink.DefaultTenant,
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 func (a *app) restartCmd() *cobra.Command {
-	var from string
+	var from, until string
 	var empty, unsaved, dry, wait bool
 	var timeout time.Duration
 	cmd := &cobra.Command{
@@ -29,7 +29,7 @@ With --no-savepoint, the job is canceled and continues from its newest checkpoin
 
 Each of these three flags opens a request, which counts once and ends if it is refused. "waterwheel why JOB" lists open requests, and
 "waterwheel withdraw JOB" ends them. If --wait fails, it withdraws its request; if it only times out, the request stays open.`,
-		Example: "  waterwheel restart clicks\n  waterwheel restart clicks --from s3://bucket/state/savepoints/savepoint-1a2b3c\n  waterwheel restart clicks --empty",
+		Example: "  waterwheel restart clicks\n  waterwheel restart clicks --from s3://bucket/state/savepoints/savepoint-1a2b3c\n  waterwheel restart nightly --empty --until finished",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
 			name, err := jobName(args[0])
 			if err != nil {
@@ -42,7 +42,9 @@ Each of these three flags opens a request, which counts once and ends if it is r
 				return usagef("use --no-savepoint without --from and --empty")
 			case cmd.Flags().Changed("from") && from == "":
 				return usagef("--from needs the path of a checkpoint or savepoint")
-			case wait && timeout <= 0:
+			case until != "" && until != untilFinished:
+				return usagef("--until %q: must be finished", until)
+			case (wait || until != "") && timeout <= 0:
 				return usagef("--timeout %s: must be greater than 0", timeout)
 			case empty:
 				from = flink.FromNothing // for an older hub, which would start it from the newest snapshot
@@ -56,15 +58,10 @@ Each of these three flags opens a request, which counts once and ends if it is r
 				return err
 			}
 			sayRestart(cmd, req, resp)
-			if !wait {
+			if !wait && until == "" {
 				return nil
 			}
-			j := resp.GetJob()
-			if err := h.concludeRequests(cmd, j, openedByRestart(j, req), h.arrives(cmd, j, timeout)); err != nil {
-				return err
-			}
-			say(cmd, "job/%s is up to date", name)
-			return nil
+			return h.followRestart(cmd, resp.GetJob(), openedByRestart(resp.GetJob(), req), until, timeout)
 		}),
 	}
 	cmd.Flags().StringVar(&from, "from", "", "path of the checkpoint or savepoint to start from")
@@ -72,7 +69,8 @@ Each of these three flags opens a request, which counts once and ends if it is r
 	cmd.Flags().BoolVar(&unsaved, "no-savepoint", false, "take no savepoint; continue from the newest checkpoint")
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "change nothing; show what the restart would do")
 	cmd.Flags().BoolVar(&wait, "wait", false, "wait until the job is Ready again")
-	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "how long to wait")
+	cmd.Flags().StringVar(&until, "until", "", "finished: wait for the end of this run, and fail as soon as it needs a person")
+	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, "how long to wait; with --until, the default is 24h")
 	return cmd
 }
 

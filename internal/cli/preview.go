@@ -17,30 +17,33 @@ import (
 // checkPollEvery is how often the hub is asked for the result of a check.
 const checkPollEvery = 500 * time.Millisecond
 
-// previewOne shows what a manifest would change. It fails if the cluster would refuse it.
-func (h *hub) previewOne(cmd *cobra.Command, job *flinkv1.Job, p *adminv1.PreviewJobResponse, check checking) (err error) {
+// previewOne shows what a manifest would change, and returns the last preview. It fails if the cluster would refuse it.
+func (h *hub) previewOne(cmd *cobra.Command, job *flinkv1.Job, p *adminv1.PreviewJobResponse, check checking) (*adminv1.PreviewJobResponse, error) {
 	name := job.GetMetadata().GetName()
 	sayChanges(cmd, name, p)
 	checksByStatus := p.GetCheckState() == "" || p.GetResult() == "unchanged" || p.GetAction() == string(preview.Move)
 	if check.wanted && !checksByStatus && worthChecking(p) {
-		if p, err = h.checkedPreview(cmd, job, check.timeout); err != nil {
-			return err
+		checked, err := h.checkedPreview(cmd, job, check.timeout)
+		if err != nil {
+			p.ClearCheck() // an earlier answer is not that of this check
+			return p, err
 		}
+		p = checked
 	}
 	sayEffects(cmd, p)
 	switch {
 	case p.GetForbidden() != "":
-		return exitf(ExitUsage, "job/%s: %s", name, oneLine(p.GetForbidden()))
+		return p, exitf(ExitUsage, "job/%s: %s", name, oneLine(p.GetForbidden()))
 	case check.wanted && checksByStatus:
-		return h.checkChange(cmd, job, p.GetResult(), check.timeout)
+		return p, h.checkChange(cmd, job, p.GetResult(), check.timeout)
 	case check.wanted && p.GetCheck().GetDone():
-		return sayCheck(cmd, job, p.GetCheck())
+		return p, sayCheck(cmd, job, p.GetCheck())
 	case p.GetCheck().GetDone(): // an earlier check of the same spec does not change the exit status
 		say(cmd, "  An earlier check said: %s", oneLine(p.GetCheck().GetMessage()))
 	case check.offered && p.GetCheckState() == string(preview.NotChecked) && p.GetCheckUnavailable() == "":
 		say(cmd, "  Add --check to have the cluster check it.")
 	}
-	return nil
+	return p, nil
 }
 
 // worthChecking reports whether a check could add something to a preview.

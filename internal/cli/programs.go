@@ -41,6 +41,7 @@ func readPrograms(docs []document) error {
 	wrong := &exitError{code: ExitUsage}
 	for _, d := range docs {
 		s := d.Value.GetSpec()
+		ownFile := s.GetSqlFile()
 		for _, p := range programTexts {
 			name := p.file(s)
 			if name == "" || p.text(s) != "" { // of both, the hub says what is wrong
@@ -57,6 +58,9 @@ func readPrograms(docs []document) error {
 			d.Include(p.field, filepath.Join(filepath.Dir(d.File), name))
 			p.setText(s, text)
 			p.setFile(s, "")
+		}
+		if len(s.GetSqlFiles()) > 0 {
+			wrong.bare = append(wrong.bare, joinSQLFiles(d, ownFile)...)
 		}
 	}
 	if len(wrong.bare) > 0 {

@@ -36,7 +36,7 @@ before that worked. "waterwheel history JOB" lists the versions.`,
 				if err != nil {
 					return err
 				}
-				return h.previewAll(cmd, []document{{File: "rollback", Value: j}}, checking{})
+				return h.previewAll(cmd, []document{{File: "rollback", Value: j}}, checking{}, new(diffReport))
 			}
 			resp, generation, err := h.rollBack(cmd.Context(), name, target)
 			if err != nil {

@@ -19,6 +19,7 @@ import (
 func TestCommand(runner []byte) *cobra.Command {
 	var files []string
 	var update bool
+	var form output
 	cmd := &cobra.Command{
 		Use: "test -f FILE [CASE_DIR...]", Short: "Test the SQL of a job with rows from files",
 		Long: `Run the SQL of a job on rows from files, and compare the tables that it writes with expected ones. The test runs on this
@@ -31,19 +32,22 @@ TABLE.records, which the table's own format reads. Without a case, the command p
 The exit code is 1 if a case fails, and 2 if a file or the SQL is wrong.`,
 		Example: "  waterwheel test -f orders.yaml\n  waterwheel test -f orders.yaml --update tests/orders/late-rows",
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			docs, err := jobsToTest(cmd, files)
-			if err != nil {
-				return err
-			}
-			if len(dirs) > 0 && len(docs) > 1 {
-				return usagef("a case belongs to one job, but -f has %d jobs with SQL: name one manifest, or no directory", len(docs))
-			}
-			return testJobs(cmd, docs, sqlcases.Test{Cases: dirs, Update: update, Runner: runner, Out: cmd.OutOrStdout()})
+			var results testReport
+			return besideJSON(cmd, form, func() error {
+				docs, err := jobsToTest(cmd, files)
+				if err != nil {
+					return err
+				}
+				if len(dirs) > 0 && len(docs) > 1 {
+					return usagef("a case belongs to one job, but -f has %d jobs with SQL: name one manifest, or no directory", len(docs))
+				}
+				return testJobs(cmd, docs, sqlcases.Test{Cases: dirs, Update: update, Runner: runner, Out: cmd.OutOrStdout()}, &results)
+			}, results.message)
 		},
 	}
 	cmd.Flags().StringArrayVarP(&files, "filename", "f", nil, "file, directory, or - for stdin; can be repeated")
 	cmd.Flags().BoolVar(&update, "update", false, "write the job's results into the expected files")
-	return cmd
+	return jsonFlag(cmd, &form, "a TestOutput")
 }
 
 // testedFields are those that a test uses. A manifest needs no cluster for it.
@@ -74,13 +78,13 @@ func jobsToTest(cmd *cobra.Command, files []string) ([]document, error) {
 	return docs, nil
 }
 
-func testJobs(cmd *cobra.Command, docs []document, t sqlcases.Test) error {
+func testJobs(cmd *cobra.Command, docs []document, t sqlcases.Test, results *testReport) error {
 	var counts sqlcases.Counts
-	refused := 0
 	for _, d := range docs {
+		t.Ended = func(r sqlcases.Result) { results.add(d.Value.GetMetadata().GetName(), r) }
 		err := testJob(cmd, d, t, &counts)
 		if refusal, ok := errors.AsType[sqlcases.Refusal](err); ok {
-			refused++
+			results.refusals = append(results.refusals, asText(refusal.Error()))
 			cmd.PrintErrln(asText(refusal.Error()))
 		} else if err != nil {
 			return err
@@ -90,7 +94,7 @@ func testJobs(cmd *cobra.Command, docs []document, t sqlcases.Test) error {
 		say(cmd, "%s", summary)
 	}
 	switch {
-	case refused+counts.Wrong() > 0:
+	case len(results.refusals)+counts.Wrong() > 0:
 		return &exitError{code: ExitUsage}
 	case counts.Failed() > 0:
 		return &exitError{code: ExitError}
@@ -131,5 +135,6 @@ func testJob(cmd *cobra.Command, d document, t sqlcases.Test, counts *sqlcases.C
 	if len(faults) > 0 {
 		return sqlcases.Refusal(strings.Join(faults, "\n"))
 	}
+	warnOfSQL(d, t.Progress)
 	return t.Run(cmd.Context(), counts)
 }

@@ -81,7 +81,7 @@ func (h *hub) previewState(cmd *cobra.Command, c stateChange, names []string) er
 		}
 		docs = append(docs, document{File: c.verb, Value: j})
 	}
-	return h.previewAll(cmd, docs, checking{})
+	return h.previewAll(cmd, docs, checking{}, new(diffReport))
 }
 
 // setState suspends or resumes a job. An older hub gets the changed manifest.

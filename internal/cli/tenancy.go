@@ -152,7 +152,7 @@ A quota below what the tenant uses stops no job: the hub refuses only changes th
 			if err != nil {
 				return err
 			}
-			say(cmd, "tenant/%s jobs: %s, memory: %s", name, jobsUsed(t, " (no limit)"), cmp.Or(memoryUsed(t), "no limit"))
+			say(cmd, "tenant/%s jobs: %s, memory: %s", name, jobsUsed(t, " (no limit)"), memoryUsed(t, " (no limit)"))
 			if t.GetJobsQuota() > 0 && t.GetJobs() > t.GetJobsQuota() || t.GetMemory() > t.GetMemoryQuota() {
 				say(cmd, "The tenant is above its quota. Its jobs keep running; changes that take more are refused.")
 			}
@@ -184,10 +184,9 @@ func jobsUsed(t *adminv1.Tenant, unlimited string) string {
 	return fmt.Sprintf("%d/%d", t.GetJobs(), t.GetJobsQuota())
 }
 
-// memoryUsed is empty without a quota.
-func memoryUsed(t *adminv1.Tenant) string {
+func memoryUsed(t *adminv1.Tenant, withoutQuota string) string {
 	if t.GetMemoryQuota() == 0 {
-		return ""
+		return Bytes(t.GetMemory()) + withoutQuota
 	}
 	return Bytes(t.GetMemory()) + "/" + Bytes(t.GetMemoryQuota())
 }

@@ -172,7 +172,7 @@ func (h *hub) tenantTable(tenants []*adminv1.Tenant) *table {
 		if x.GetName() == orDefault(h.tenant) {
 			current = "*"
 		}
-		t.add(plain(x.GetName()), plain(current), plain(jobsUsed(x, "")), plain(memoryUsed(x)))
+		t.add(plain(x.GetName()), plain(current), plain(jobsUsed(x, "")), plain(memoryUsed(x, "")))
 	}
 	return t
 }

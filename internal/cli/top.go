@@ -13,12 +13,14 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/internal/manifest"
 	"github.com/waterwheel-io/waterwheel/internal/wire"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
 func (a *app) topCmd() *cobra.Command {
+	var form output
 	jobs := &cobra.Command{
 		Use: "jobs", Short: "Show what jobs do now, the busiest first", Args: args(0, 0),
 		Long: `Show what jobs do now, the busiest first.
@@ -36,7 +38,12 @@ func (a *app) topCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.topJobs(all).write(cmd.OutOrStdout(), a.colour(cmd.OutOrStdout()))
+			busiestFirst := a.topJobs(all)
+			if form == asJSON {
+				_, err = cmd.OutOrStdout().Write(manifest.ListJSON(loadsOf(all, "")))
+				return err
+			}
+			return busiestFirst.write(cmd.OutOrStdout(), a.colour(cmd.OutOrStdout()))
 		}),
 	}
 	clusters := &cobra.Command{
@@ -51,12 +58,20 @@ func (a *app) topCmd() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if form == asJSON {
+				var items []*adminv1.ClusterDescription
+				for _, c := range resp.GetItems() {
+					items = append(items, adminv1.ClusterDescription_builder{Cluster: c, Jobs: loadsOf(all, c.GetName())}.Build())
+				}
+				_, err = cmd.OutOrStdout().Write(manifest.ListJSON(items))
+				return err
+			}
 			return a.topClusters(resp.GetItems(), all).write(cmd.OutOrStdout(), a.colour(cmd.OutOrStdout()))
 		}),
 	}
 	return group("top", "Show rates, lag and load of jobs and clusters",
 		"  waterwheel top jobs\n  waterwheel top clusters",
-		jobs, clusters)
+		jsonFlag(jobs, &form, "each job with its figures"), jsonFlag(clusters, &form, "a ClusterDescription for each cluster"))
 }
 
 func (a *app) topJobs(all []*flinkv1.Job) *table {

@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"google.golang.org/protobuf/types/known/durationpb"
 
+	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/internal/trial"
 	adminv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/admin/v1"
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
@@ -106,6 +107,10 @@ func (h *hub) try(cmd *cobra.Command, docs []document, query string, o tryOption
 	if d.Value.GetSpec().GetMaxDelay() != "" {
 		fmt.Fprintln(cmd.ErrOrStderr(), "note: a try runs without spec.maxDelay, so it shows more updates than the job writes")
 	}
+	warnOfSQL(d, func(warning string) { cmd.PrintErrln(warning) })
+	for _, warning := range flink.SQLWarnings(query) {
+		cmd.PrintErrln("warning: " + strings.Replace(warning, "spec.sql", "query", 1))
+	}
 	screen := newTryScreen(cmd, o)
 	last, err := h.followTry(cmd.Context(), req, screen.update)
 	screen.clear()
@@ -146,7 +151,7 @@ func (h *hub) tryFailure(ctx context.Context, d document, err error) error {
 		return exitf(ExitError, "the hub at %s is too old to try SQL: upgrade it", h.server)
 	}
 	if call, ok := errors.AsType[*connect.Error](err); ok {
-		if wrong := badFields(call); len(wrong) > 0 && wrong[0].GetField() == "query" {
+		if wrong := badFields(call); len(wrong) > 0 && slices.Contains([]string{"query", "table"}, wrong[0].GetField()) {
 			return usagef("%s", faultLine(wrong[0]))
 		}
 	}

@@ -96,6 +96,9 @@ func namePart(p flink.PartVerdict) string {
 	if len(p.Lines) == 0 {
 		return orElse(name, "State of an unknown statement")
 	}
+	if len(p.Places) > 0 {
+		return fmt.Sprintf("%s, INSERT INTO %s", quoteJob(strings.Join(p.Places, ", ")), name)
+	}
 	where := "line "
 	if len(p.Lines) > 1 {
 		where = "lines "

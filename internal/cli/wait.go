@@ -52,9 +52,13 @@ func parseGoal(s string) (goal, error) {
 }
 
 func inState(state flink.JobState) goal {
-	return goal{text: "state=" + string(state), met: func(j *flinkv1.Job) bool {
+	g := goal{text: "state=" + string(state), met: func(j *flinkv1.Job) bool {
 		return current(j) && j.GetStatus().GetState() == string(state)
 	}}
+	if state == flink.Finished {
+		g.lost = cannotFinish
+	}
+	return g
 }
 
 func inCondition(s, value string) (goal, error) {

@@ -38,6 +38,7 @@ job.rolledback      the agent or a person took a job back to an earlier version
 job.stopped         a job does not work, and needs a person
 job.finding         a job loses rows or writes none, or soon will
 job.slot            a replication slot was left behind, or has rested for an hour
+job.attention       a job needs a person for any other reason, such as its lag
 cluster.lost        a cluster has been silent for 90 seconds
 cluster.back        it is connected again
 token.expiring      a token of the tenant has 14 days left

@@ -12,7 +12,8 @@ import (
 )
 
 func (a *app) whyCmd() *cobra.Command {
-	return &cobra.Command{
+	var form output
+	cmd := &cobra.Command{
 		Use: "why JOB", Short: "Say what a job does or waits for, why, and what to do", Args: args(1, 1),
 		Example: "  waterwheel why clicks",
 		RunE: a.run(func(cmd *cobra.Command, h *hub, args []string) error {
@@ -21,7 +22,10 @@ func (a *app) whyCmd() *cobra.Command {
 				return err
 			}
 			j, err := h.job(cmd.Context(), name)
-			if err == nil || notFound(err) {
+			if err == nil && form == asJSON {
+				return form.one(cmd.OutOrStdout(), whyOf(j))
+			}
+			if form != asJSON && (err == nil || notFound(err)) {
 				defer a.saySlotsOfDeleted(cmd, h, name)
 			}
 			if err != nil {
@@ -33,6 +37,7 @@ func (a *app) whyCmd() *cobra.Command {
 			return nil
 		}),
 	}
+	return jsonFlag(cmd, &form, "the job's status, with its summary, verdict and open requests")
 }
 
 // explain is the lines of `why`: the headline, what others said, the remedies, and the open requests.

@@ -48,6 +48,8 @@ const (
 	InputPasts uint64 = 1 << 26
 	// KeepsHeads is the feature of an agent whose stateless versions start empty beside the state that their job arrives with.
 	KeepsHeads uint64 = 1 << 27
+	// LeavesOutUnused is the feature of an agent whose jobs leave out the declarations of spec.sqlFiles that they do not use.
+	LeavesOutUnused uint64 = 1 << 28
 
 	FrameTarget = 64 << 10  // bytes of rows that a Delta is filled up to
 	MaxMessage  = 512 << 10 // bytes of any message; a longer one ends the stream

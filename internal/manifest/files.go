@@ -13,7 +13,7 @@ import (
 const maxFile = 8 << 20
 
 // Load reads files, directories (their *.yaml, *.yml and *.json, sorted, not
-// below) and "-", which is stdin. Faults of all files are told at once, as
+// below, and not that of Kustomize) and "-", which is stdin. Faults of all files are told at once, as
 // Faults, beside what could be read all the same; any other error is one of reading. No document at all is an error.
 func (f Form[M]) Load(paths []string, stdin io.Reader) ([]Document[M], error) {
 	var docs []Document[M]
@@ -60,7 +60,7 @@ func expand(path string) ([]string, error) {
 	}
 	var files []string
 	for _, e := range entries {
-		if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(e.Name())) && !e.IsDir() {
+		if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(e.Name())) && !e.IsDir() && !isKustomization(e.Name()) {
 			files = append(files, filepath.Join(path, e.Name()))
 		}
 	}
@@ -68,6 +68,10 @@ func expand(path string) ([]string, error) {
 		return nil, fmt.Errorf("reading manifests: %s has no .yaml, .yml or .json files", path)
 	}
 	return files, nil
+}
+
+func isKustomization(name string) bool {
+	return name == "kustomization.yaml" || name == "kustomization.yml"
 }
 
 func read(path string, stdin io.Reader) (name string, data []byte, err error) {

@@ -116,7 +116,7 @@ func (f Form[M]) Read(file string, data []byte) ([]Document[M], error) {
 		}
 	}
 	if len(r.faults) > 0 {
-		return r.docs, r.faults
+		return r.docs, append(findHiddenCauses(file, data), r.faults...)
 	}
 	return r.docs, nil
 }

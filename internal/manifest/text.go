@@ -11,13 +11,32 @@ import (
 // textAt is where a text of several lines stands as it is written.
 type textAt struct {
 	file           string
-	before, indent int // lines and columns before it
+	before, indent int      // lines and columns before it
+	parts          []textAt // of a text that was joined from several
+	begins         int      // of a part: the lines of the joined text before it
 }
 
-// Within is the place of a line and a column of a field's text, as FILE:LINE:COL. It is false if the text is not written line
-// by line, as it is after a "|".
+// partWith is the text that has a line.
+func (d Document[M]) partWith(field string, line int) (textAt, bool) {
+	whole, ok := d.texts[field]
+	t := whole
+	for _, part := range whole.parts {
+		if part.begins < line {
+			t = part
+		}
+	}
+	return t, ok && t.file != ""
+}
+
+// FileLine is the file and the line of a line of a field's text. It is false if the text is not written line by line, as it is after a "|".
+func (d Document[M]) FileLine(field string, line int) (file string, own int, ok bool) {
+	t, ok := d.partWith(field, line)
+	return t.file, t.before + line, ok
+}
+
+// Within is FileLine with a column, as FILE:LINE:COL.
 func (d Document[M]) Within(field string, line, col int) (string, bool) {
-	t, ok := d.texts[field]
+	t, ok := d.partWith(field, line)
 	return fmt.Sprintf("%s:%d:%d", t.file, t.before+line, t.indent+col), ok
 }
 
@@ -29,6 +48,20 @@ func (d Document[M]) Text(field string) (file string, before, indent int, ok boo
 
 // Include has Within name the file that the text of a field was read from.
 func (d Document[M]) Include(field, file string) { d.texts[field] = textAt{file: file} }
+
+// IncludeAll is Include for a text that was joined from files, each after some of its lines. An empty name is the field's earlier text.
+func (d Document[M]) IncludeAll(field string, files []string, linesBefore []int) {
+	var parts []textAt
+	for i, file := range files {
+		part := textAt{file: file}
+		if file == "" {
+			part = d.texts[field]
+		}
+		part.begins, part.before = linesBefore[i], part.before-linesBefore[i]
+		parts = append(parts, part)
+	}
+	d.texts[field] = textAt{parts: parts}
+}
 
 // literal notes where a text after a "|" begins.
 func (w walker[M]) literal(n ast.Node, path string) {

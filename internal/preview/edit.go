@@ -88,6 +88,12 @@ func (e Edit) ChecksBeside() bool {
 
 // Outcome is what the edit would do. check is what is known of a check of exactly this spec; its State is empty if there is none.
 func (e Edit) Outcome(check Check) Outcome {
+	o := e.foresee(check)
+	o.Verdict = e.judge(o)
+	return o
+}
+
+func (e Edit) foresee(check Check) Outcome {
 	o := Outcome{Action: e.Action(), Check: check}
 	switch {
 	case !e.NeedsCheck():
@@ -208,6 +214,23 @@ func (e Edit) sayRollback(o *Outcome) {
 
 // TakesState reports whether the version has to take the state of an earlier one.
 func (e Edit) TakesState() bool { return e.Job != nil && e.Job.MayHaveState && e.Want.Stateful() }
+
+// SavedState is the snapshot that a version of a job which does not run would start from; empty: none is known.
+func (e Edit) SavedState() string {
+	if !e.TakesState() || e.Job.Status.State == flink.Finished {
+		return ""
+	}
+	next := history.NextOf(e.Job.edited(e.Want))
+	switch {
+	case flink.IsNothing(next.From):
+		return ""
+	case next.Basis == history.ByIntent:
+		return next.From
+	case next.Basis == history.FromHead:
+		return cmp.Or(e.Job.Status.Snapshot.Path, next.From)
+	}
+	return ""
+}
 
 func (e Edit) startsWithState() bool {
 	return e.TakesState() || e.Want.Stateful() && e.Want.StartFrom.Snapshot != ""

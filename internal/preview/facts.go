@@ -15,6 +15,7 @@ type Job struct {
 	Status       flink.Status // its cluster's last report
 	MayHaveRun   bool         // also if its cluster has not reported yet
 	MayHaveState bool
+	Ran          *flink.Spec // of a suspended job: the version that has saved its state; nil: not known
 	Requests     requests.Facts
 	Now          time.Time
 }
@@ -55,6 +56,9 @@ func (j *Job) isHeld() bool { return j.Status.Condition(flink.ConditionHeld).Sta
 func (j *Job) stateOwner() flink.Spec {
 	if v := j.Fallback.Running; v != nil {
 		return v.Spec
+	}
+	if j.Ran != nil {
+		return *j.Ran
 	}
 	return j.Spec
 }
@@ -108,6 +112,7 @@ type Outcome struct {
 	Waits     bool   // nothing happens before a cluster, its owner or memory is back
 	Forbidden string // by the policy of the cluster's owner; it quotes the spec
 	Check     Check
+	Verdict   Verdict // of an edit
 	Warnings  []string
 	Effects   []string
 }

@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/internal/manifest"
 	"github.com/waterwheel-io/waterwheel/internal/printable"
@@ -130,6 +132,9 @@ func (c testCase) read() ([]file, error) {
 		if found, ok := errors.AsType[*manifest.Fault](err); ok {
 			faults, err = slices.Concat(faults, manifest.Faults{found}, f.otherReading()), nil
 		}
+		if f.isInDoubt && c.Update {
+			faults = slices.Concat(faults, f.notes[:1], manifest.Faults{{File: f.path, Text: "--update saves no result of a file that may be misread"}}, f.otherReading())
+		}
 		files = append(files, f)
 	}
 	hasRows := slices.ContainsFunc(files, func(f file) bool { return len(f.rows) > 0 })
@@ -157,7 +162,7 @@ func (c testCase) judge(expected []file, got outcome) (verdict, error) {
 	v, compared := passed, 0
 	for i, f := range expected {
 		compared += len(got.Results[i])
-		d := compare(got.Expected[i], got.Results[i])
+		d := compare(got.Expected[i], got.Results[i]).excusing(f.emptyLines)
 		if d.isEmpty() {
 			continue
 		}
@@ -166,6 +171,9 @@ func (c testCase) judge(expected []file, got outcome) (verdict, error) {
 		}
 		v = different
 		c.detail(fmt.Sprintf("%s: %d missing, %d unexpected (the job wrote %s)", filepath.Base(f.path), len(d.missing), len(d.unexpected), counted(len(got.Results[i]), "row")))
+		if c.result != nil {
+			c.result.Differences = append(c.result.Differences, d.first(f))
+		}
 		if err := d.write(c.Out, f.table.Columns); err != nil {
 			return wrong, err
 		}
@@ -185,7 +193,7 @@ func (c testCase) update(expected []file, got outcome) error {
 	defer root.Close()
 	for i, f := range expected {
 		t := rows.Table{Columns: f.table.Columns, Rows: sorted(got.Results[i])}
-		write := t.WriteCSV
+		write := func(w io.Writer) error { return writeExpectedCSV(w, t) }
 		if filepath.Ext(f.path) == ".jsonl" {
 			write = t.WriteJSONLines
 		}
@@ -205,6 +213,20 @@ func (c testCase) update(expected []file, got outcome) error {
 	return nil
 }
 
+// writeExpectedCSV spells out a row that has only NULLs, which an empty line would not stand for. Such rows are sorted first.
+func writeExpectedCSV(w io.Writer, t rows.Table) error {
+	var text strings.Builder
+	nulls := len(t.Rows)
+	t.Rows = slices.DeleteFunc(slices.Clone(t.Rows), hasOnlyNulls)
+	if err := t.WriteCSV(&text); err != nil {
+		return err
+	}
+	names, others, _ := strings.Cut(text.String(), "\n")
+	row := strings.Join(slices.Repeat([]string{`\N`}, len(t.Columns)), ",") + "\n"
+	_, err := io.WriteString(w, names+"\n"+strings.Repeat(row, nulls-len(t.Rows))+others)
+	return err
+}
+
 func (t Test) say(verdict, subject string, details ...string) {
 	fmt.Fprintf(t.Out, "%-5s %s\n", verdict, printable.Line(subject))
 	for _, line := range details {
@@ -212,4 +234,9 @@ func (t Test) say(verdict, subject string, details ...string) {
 	}
 }
 
-func (t Test) detail(line string) { fmt.Fprintln(t.Out, "     ", printable.Line(line)) }
+func (t Test) detail(line string) {
+	fmt.Fprintln(t.Out, "     ", printable.Line(line))
+	if t.result != nil {
+		t.result.Details = append(t.result.Details, line)
+	}
+}

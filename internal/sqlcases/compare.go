@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/waterwheel-io/waterwheel/internal/rows"
 )
 
@@ -23,7 +25,26 @@ func compare(expected, results [][]*string) difference {
 	return difference{missing: without(expected, results), unexpected: without(results, expected)}
 }
 
+// excusing lets each empty line of an expected file stand for a result that has only NULLs.
+func (d difference) excusing(emptyLines int) difference {
+	for ; emptyLines > 0 && len(d.unexpected) > 0 && hasOnlyNulls(d.unexpected[0]); emptyLines-- {
+		d.unexpected = d.unexpected[1:]
+	}
+	return d
+}
+
+func hasOnlyNulls(row []*string) bool {
+	return !slices.ContainsFunc(row, func(value *string) bool { return value != nil })
+}
+
 func (d difference) isEmpty() bool { return len(d.missing)+len(d.unexpected) == 0 }
+
+func (d difference) first(f file) Difference {
+	table := func(all [][]*string) rows.Table {
+		return rows.Table{Columns: f.table.Columns, Rows: all[:min(len(all), mostShown)]}
+	}
+	return Difference{File: f.path, Missing: table(d.missing), Unexpected: table(d.unexpected)}
+}
 
 func without(all, others [][]*string) (left [][]*string) {
 	counts := map[string]int{}
@@ -98,31 +119,48 @@ func (d difference) write(w io.Writer, columns []rows.Column) error {
 	return nil
 }
 
-// hidden spells out a difference of the first two rows that a table does not show: in spaces, past the end of a cell, or from NULL.
+// hidden spells out a difference that a table does not show: in spaces, in accents, past the end of a cell, or from NULL.
 func (d difference) hidden(columns []rows.Column) string {
-	if len(d.missing) == 0 || len(d.unexpected) == 0 {
-		return ""
-	}
-	for i, c := range columns {
-		a, b := d.missing[0][i:i+1], d.unexpected[0][i:i+1]
-		if identity(a) != identity(b) && looks(a) == looks(b) {
-			return fmt.Sprintf("%s is expected to be %s, but is %s\n", c.Name, spelled(a[0]), spelled(b[0]))
+	for i, missing := range d.missing[:min(len(d.missing), mostShown)] {
+		for j, unexpected := range d.unexpected[:min(len(d.unexpected), mostShown)] {
+			looksAlike := slices.EqualFunc(missing, unexpected, func(a, b *string) bool { return looks(a) == looks(b) })
+			for k, c := range columns {
+				a, b := missing[k], unexpected[k]
+				if (looksAlike || i+j == 0) && identity([]*string{a}) != identity([]*string{b}) && looks(a) == looks(b) {
+					return fmt.Sprintf("%s is expected to be %s, but is %s%s\n", c.Name, spelled(a), spelled(b), nameDifference(a, b))
+				}
+			}
 		}
 	}
 	return ""
 }
 
-func looks(value []*string) string {
+func looks(value *string) string {
+	if value != nil {
+		value = new(strings.Join(strings.Fields(norm.NFC.String(*value)), " "))
+	}
 	var text strings.Builder
-	_ = rows.Table{Columns: []rows.Column{{}}, Rows: [][]*string{value}}.WriteText(&text)
-	return strings.TrimSpace(text.String())
+	_ = rows.Table{Columns: []rows.Column{{}}, Rows: [][]*string{{value}}}.WriteText(&text)
+	return strings.Trim(strings.TrimSpace(text.String()), `"`)
+}
+
+func nameDifference(a, b *string) string {
+	switch {
+	case a == nil || b == nil:
+		return ""
+	case norm.NFC.String(*a) == norm.NFC.String(*b):
+		return ": one has an accent as a character of its own"
+	case strings.Contains(*a, "\u00a0") != strings.Contains(*b, "\u00a0"):
+		return ": one has a no-break space"
+	}
+	return ""
 }
 
 func spelled(value *string) string {
 	if value == nil {
 		return "NULL (an empty field in CSV)"
 	}
-	return strconv.Quote(*value)
+	return strconv.QuoteToASCII(*value)
 }
 
 func counted(n int, what string) string {

@@ -45,7 +45,7 @@ func readCSV(s source) (*csvFile, error) {
 	f.trims = strings.Contains(names, string(f.separator)+" ") || strings.Contains(names, " "+string(f.separator))
 	end := len(s.text)
 	if last := len(strings.TrimRight(s.text, "\r\n")); last > f.at {
-		end = last // empty lines after a value are no rows. An update writes those of NULL first
+		end = last // empty lines after a value are no rows
 	}
 	for f.at < end {
 		r, err := f.line()
@@ -114,18 +114,20 @@ func (f *csvFile) upToTheEnd() string {
 	return strings.TrimSuffix(text, "\r")
 }
 
-// named gives each field the name of its column. An empty row of a spreadsheet has only separators, as a row of NULLs has: only a
-// file that keeps such rows takes them.
-func (f *csvFile) named(keepsNullRows bool) ([]record, error) {
-	var all []record
+// named gives each field the name of its column. A line with only separators is an empty row of a spreadsheet, and no row of the
+// table. It counts those that have a field for each column.
+func (f *csvFile) named() (all []record, empty int, _ error) {
 	for _, r := range f.records {
 		hasValues := slices.ContainsFunc(r.fields, func(v field) bool { return v.value != nil && strings.TrimSpace(*v.value) != "" })
 		isQuoted := strings.Contains(f.text[r.at:min(r.at+1, len(f.text))], `"`)
-		if isNullRow := keepsNullRows && len(r.fields) == len(f.header); !hasValues && !isQuoted && !isNullRow {
+		if !hasValues && !isQuoted {
+			if len(r.fields) == len(f.header) {
+				empty++
+			}
 			continue
 		}
 		if len(r.fields) < len(f.header) {
-			return nil, f.faultf(r.at, "the row has %s, but the first line names %d columns: leave a value empty for NULL",
+			return nil, 0, f.faultf(r.at, "the row has %s, but the first line names %d columns: leave a value empty for NULL",
 				counted(len(r.fields), "value"), len(f.header))
 		}
 		named := record{at: r.at, text: r.text}
@@ -135,10 +137,10 @@ func (f *csvFile) named(keepsNullRows bool) ([]record, error) {
 				v.name, v.nameAt = *f.header[i].value, f.header[i].at
 				named.fields = append(named.fields, v)
 			case v.value != nil && *v.value != "":
-				return nil, f.faultf(v.at, "%q: the first line names no column for this value: put a value that contains %q into quotes", *v.value, string(f.separator))
+				return nil, 0, f.faultf(v.at, "%q: the first line names no column for this value: put a value that contains %q into quotes", *v.value, string(f.separator))
 			}
 		}
 		all = append(all, named)
 	}
-	return all, nil
+	return all, empty, nil
 }

@@ -69,6 +69,8 @@ type file struct {
 	rows       []row
 	hasRecords bool            // the table's format reads them
 	notes      manifest.Faults // do not fail the case
+	isInDoubt  bool            // whether it has rows or records
+	emptyLines int             // earlier releases wrote one for each result that has only NULLs
 }
 
 // content is a file as CaseFile.java gets it.
@@ -95,6 +97,9 @@ func readFile(t table, path string, data []byte) (file, error) {
 	f := file{source: s, table: t}
 	if err != nil {
 		return f, err
+	}
+	if filepath.Ext(path) == ".csv" {
+		f.passOverTitle()
 	}
 	if f.hasRecords = f.chooseRecords(); f.hasRecords {
 		err := f.readRecords()
@@ -137,10 +142,11 @@ func (f *file) records() ([]record, error) {
 			return nil, err
 		}
 	}
-	records, err := csv.named(!f.table.isRead())
+	records, empty, err := csv.named()
 	if err != nil {
 		return nil, err
 	}
+	f.emptyLines = empty
 	return records, f.respell(records, csv.separator)
 }
 

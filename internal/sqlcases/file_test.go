@@ -99,14 +99,14 @@ func TestAWrongFileIsNamedWithItsPlace(t *testing.T) {
 	}
 }
 
-func TestANumberThatMayBeAThousandKeepsItsComma(t *testing.T) {
-	if got, want := read(orders(appends), "a.csv", "id;amount\n1;1,234\n2;0,234\n"), `+I"1",,"1,234", +I"2",,"0.234",`; got != want {
+func TestAnotherNumberOfTheFileProvesADecimalComma(t *testing.T) {
+	if got, want := read(orders(appends), "a.csv", "id;amount\n1;1,234\n2;0,234\n"), `+I"1",,"1.234", +I"2",,"0.234",`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
 
-func TestEmptyLinesAtTheEndAreNoExpectedRows(t *testing.T) {
-	if got, want := read(table{Columns: orders(nil).Columns[:1]}, "a.csv", "id\n\n1\n\n\n"), `+I, +I"1",`; got != want {
+func TestEmptyLinesAreNoExpectedRows(t *testing.T) {
+	if got, want := read(table{Columns: orders(nil).Columns[:1]}, "a.csv", "id\n\n1\n\n\n"), `+I"1",`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
@@ -148,7 +148,7 @@ func TestWhatAnUpdateWritesIsReadBack(t *testing.T) {
 		for _, r := range written.Rows {
 			want = append(want, insert+identity(r))
 		}
-		for name, write := range map[string]func(io.Writer) error{"a.csv": written.WriteCSV, "a.jsonl": written.WriteJSONLines} {
+		for name, write := range map[string]func(io.Writer) error{"a.csv": func(w io.Writer) error { return writeExpectedCSV(w, written) }, "a.jsonl": written.WriteJSONLines} {
 			var file bytes.Buffer
 			write(&file)
 			if got := read(table{Columns: written.Columns}, name, file.String()); got != strings.Join(want, " ") {

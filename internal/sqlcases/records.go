@@ -57,6 +57,7 @@ func (f *file) chooseRecords() bool {
 	switch suffix := f.suffix(); {
 	case suffix == ".csv" && t.Format.Name == formatCSV && f.lacksNames():
 		f.notef(0, "this line names no column, so the table's format reads the file. Name it %s to confirm that", t.Name+suffixOfRecords)
+		f.isInDoubt = true
 		return true
 	case suffix != ".jsonl" || !t.Format.isJSON():
 		return suffix == suffixOfRecords

@@ -13,6 +13,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/sql"
 	"github.com/waterwheel-io/waterwheel/internal/manifest"
+	"github.com/waterwheel-io/waterwheel/internal/rows"
 )
 
 // Test has the cases of one job.
@@ -26,6 +27,23 @@ type Test struct {
 	Out      io.Writer                // gets the results
 	Progress func(line string)        // is told what takes time, and how the test differs from the job
 	Place    func(text string) string // turns places in spec.sql into those of a file
+	Ended    func(Result)             // is told of each case; it may be nil
+
+	result *Result // of the case that runs
+}
+
+// Result is what Out is told of a case, as data.
+type Result struct {
+	Dir         string
+	Verdict     string // Passed, Updated, Different, Crashed or Wrong
+	Details     []string
+	Differences []Difference
+}
+
+// Difference has the first rows that an expected file has too many, and those that it lacks.
+type Difference struct {
+	File                string
+	Missing, Unexpected rows.Table
 }
 
 // verdict is how a case has ended.
@@ -83,6 +101,7 @@ func (t Test) Run(ctx context.Context, counts *Counts) error {
 			"With --update, this command writes the expected files from the job's results.", t.Dir, job.firstSteps(filepath.Join(t.Dir, "first"))))
 	}
 	for _, dir := range dirs {
+		t.result = &Result{Dir: dir}
 		v, err := testCase{Test: t, job: job, dir: dir}.run(ctx, p)
 		if faults, ok := errors.AsType[manifest.Faults](err); ok {
 			t.say("ERROR", dir, strings.Split(faults.Error(), "\n")...)
@@ -90,8 +109,19 @@ func (t Test) Run(ctx context.Context, counts *Counts) error {
 			return err
 		}
 		counts[v]++
+		t.tellEnd(v)
 	}
 	return nil
+}
+
+func (t Test) tellEnd(v verdict) {
+	t.result.Verdict = [...]string{"Passed", "Different", "Crashed", "Wrong"}[v]
+	if v == passed && t.Update {
+		t.result.Verdict = "Updated"
+	}
+	if t.Ended != nil {
+		t.Ended(*t.result)
+	}
 }
 
 func (t Test) directories() (dirs []string, _ error) {

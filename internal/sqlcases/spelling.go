@@ -38,6 +38,9 @@ func (f *file) respell(records []record, separator byte) error {
 		return f.faultf(c.at, "%s: %q: the point may separate thousands or decimals: write %s or %s",
 			c.column.Name, text, strings.Replace(text, ".", "", 1), strings.TrimSuffix(text+"0", ".0000"))
 	}
+	if err := f.respellLocal(cells); err != nil {
+		return err
+	}
 	if c, found := ambiguousNull(cells); found {
 		f.notef(c.at, "%s: %s is a text here, but no value in a column of another type. Leave the field empty, or put it into quotes", c.column.Name, *c.value)
 	}

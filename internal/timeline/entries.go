@@ -55,7 +55,8 @@ type Version struct {
 	By         string
 	Fields     []string // that differ from the version before
 	Suspended  bool
-	RollbackTo int32 // 0: it is no rollback
+	RollbackTo int32             // 0: it is no rollback
+	Allows     flink.StateChange // that the version before lacked; zero: none
 }
 
 // Facts are all that the hub has of a job's past. Lists begin with the oldest.
@@ -90,6 +91,7 @@ func Entries(f Facts) []Entry {
 		})
 		entries = append(entries, decisionEntry(d).with(own))
 	}
+	entries = append(entries, f.seekEntries(&rest)...)
 	for _, e := range rest {
 		entries = append(entries, episodeEntry(e).with([]Episode{e}))
 	}

@@ -52,6 +52,7 @@ type Episode struct {
 	Kind             Kind
 	Outcome          Outcome `json:",omitzero"` // empty: it goes on
 	Term, Generation int32
+	Restart          int32              `json:",omitzero"` // that it carries out, if it is of that kind; 0: not known
 	RunBefore        int32              `json:",omitzero"`
 	Began            time.Time          // by the agent's clock, as is Ended
 	Ended            time.Time          `json:",omitzero"`
@@ -218,6 +219,9 @@ func (l *Log) begin(kind Kind, s step) {
 	l.overtake(s.At)
 	l.Episodes = append(l.Episodes, Episode{Kind: kind, Term: s.term, Generation: s.Generation, RunBefore: l.Run, Began: s.At, HeardAt: s.heardAt})
 	l.last().Node = shortened(s.Node)
+	if kind == Restart {
+		l.last().Restart = s.restart
+	}
 }
 
 func (l *Log) overtake(at time.Time) {

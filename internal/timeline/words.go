@@ -61,6 +61,8 @@ func (f Facts) versionEntry(v Version, own []Episode) Entry {
 		kind, asked, success = Create, "Created the job.", "Started"
 	case v.RollbackTo > 0:
 		asked = fmt.Sprintf("Rolled back to generation %d.", v.RollbackTo)
+	case v.Allows.ID != "":
+		asked = askedWithConsent(v)
 	case onlyState && v.Suspended:
 		kind, asked = Suspend, "Suspended the job."
 	case onlyState:
@@ -74,7 +76,9 @@ func (f Facts) versionEntry(v Version, own []Episode) Entry {
 	} else if v.Generation == f.Job.Generation && v.Generation > f.Log.Generation {
 		said = verdict{"Waiting", Busy, "The agent has not confirmed it yet."}
 	}
-	if refusal := f.Log.RefusalOf(v.Generation, f.Job); refusal != "" {
+	if refusal := f.Log.RefusalOf(v.Generation, f.Job); refusal == Refused && f.isAllowedLater(v) {
+		said = verdict{"Allowed later", Neutral, fmt.Sprintf("It was refused, until generation %d allowed it.", v.Generation+1)}
+	} else if refusal != "" {
 		said = changeVerdict(refusal, false, success)
 	} else if last.Outcome == Refused || last.Outcome == RolledBack {
 		said.sentence += " A later try worked."

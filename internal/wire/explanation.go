@@ -72,6 +72,16 @@ func ReportToProto(r *report.Report, f *report.Facts) *flinkv1.Summary {
 		if a.Kind == flink.RemedyAllowChange || a.Kind == flink.RemedyReplay {
 			remedy.StateChange = StateChangeToProto(a.Change)
 		}
+		switch {
+		case a.Kind == flink.RemedySkipRecord:
+			remedy.Seek = SeekToProto(flink.Seek{Skips: a.Target})
+		case a.Kind == flink.RemedySkipFailing:
+			remedy.Seek = SeekToProto(flink.Seek{Failing: report.MostFailing})
+		case a.Kind == flink.RemedySkipCluster:
+			remedy.Cluster = a.Target
+		case a.Action == "set-secret":
+			remedy.Secret = a.Target
+		}
 		p.Remedies = append(p.Remedies, remedy.Build())
 	}
 

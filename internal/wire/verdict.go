@@ -15,7 +15,7 @@ func stateVerdictToProto(v *flink.StateVerdict) *flinkv1.StateVerdict {
 	p := flinkv1.StateVerdict_builder{Outcome: string(v.Outcome), Omitted: int32(v.Omitted), Notes: list(v.Notes), ReplayNotes: list(v.ReplayNotes)}
 	for _, part := range v.Parts {
 		next := flinkv1.PartVerdict_builder{
-			Name: part.Name, Lines: slices.Clone(part.Lines), Removed: part.Removed, Outcome: string(part.Outcome), Results: part.Results,
+			Name: part.Name, Lines: slices.Clone(part.Lines), Places: slices.Clone(part.Places), Removed: part.Removed, Outcome: string(part.Outcome), Results: part.Results,
 			Changes: list(part.Changes), Effects: list(part.Effects),
 		}
 		for _, way := range part.Ways {
@@ -36,7 +36,7 @@ func StateVerdictFromProto(p *flinkv1.StateVerdict) *flink.StateVerdict {
 	}
 	for _, part := range p.GetParts() {
 		next := flink.PartVerdict{
-			Name: part.GetName(), Lines: append([]int32(nil), part.GetLines()...), Removed: part.GetRemoved(), Outcome: flink.StateOutcome(part.GetOutcome()),
+			Name: part.GetName(), Lines: append([]int32(nil), part.GetLines()...), Places: part.GetPlaces(), Removed: part.GetRemoved(), Outcome: flink.StateOutcome(part.GetOutcome()),
 			Results: part.GetResults(), Changes: list(part.GetChanges()), Effects: list(part.GetEffects()),
 		}
 		for _, way := range part.GetWays() {

@@ -52,3 +52,6 @@ func moduleDir() (string, error) {
 		}
 	}
 }
+
+// KubectlDir is a directory that has kubectl.
+func KubectlDir(ctx context.Context) (string, error) { return binaries(ctx, []string{"kubectl"}) }

@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
@@ -39,6 +40,15 @@ func (c Passed) Words(o flink.Order) string {
 		words += fmt.Sprintf(trialNotKnown, c.Graph.Unproven)
 	}
 	return words + fromNowOnWords(c.Graph, o)
+}
+
+// WordsAlone are Words for a check against the saved state of a job that does not run.
+func (c Passed) WordsAlone() string {
+	words := strings.Replace(c.whatIsProven(), " beside the old one", "", 1)
+	if c.Graph != nil && c.Graph.FromNowOn != "" {
+		words += fmt.Sprintf(trialFromNowOn, c.Graph.FromNowOn)
+	}
+	return words
 }
 
 // ProvesState reports whether the check has shown that the version takes all state of the job.

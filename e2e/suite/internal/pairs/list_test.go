@@ -27,7 +27,7 @@ type account struct {
 
 var fieldsOfTheSpec = account{
 	listed: map[Item]string{
-		SQL: "SQL, SQLFile", Jar: "Jar.URI, Jar.File, Jar.EntryClass, Jar.Args", Python: "Python, PythonFile",
+		SQL: "SQL, SQLFile, SQLFiles", Jar: "Jar.URI, Jar.File, Jar.EntryClass, Jar.Args", Python: "Python, PythonFile",
 		Delay: "MaxDelay", Shared: "ShareWith", Standby: "Standby", LastState: "UpgradeMode", Cold: "Switch",
 		RocksDB:   "FlinkConfiguration", // TestBlind draws the other options
 		FromKafka: "Connectors",         // see namesOfConnectors
@@ -75,10 +75,10 @@ var commandsOfTheClient = account{
 		"it is a move by another way":                                                    "drain, rebalance, move --cancel, undelete --cluster",
 		"it is an edit or a kill, or gives up state on purpose; the simulation draws it": "restart, withdraw, delete --policy, allow-change --since",
 		"it takes or deletes snapshots that no run starts from":                          "snapshot create, snapshot delete, snapshot prune",
-		"it only chooses jobs, or what is shown beforehand": "apply --check, apply --prune, delete --ignore-not-found, undelete --uid, " +
+		"it only chooses jobs, or what is shown beforehand": "apply --check, apply --output, apply --prune, delete --ignore-not-found, undelete --uid, " +
 			"failover --witness, seek --show",
 		"it changes no run": "acknowledge, admin, audit, backup, cluster, completion, config, console, convert, cordon, describe, diff, dr, explain, get, " +
-			"history, import, login, logout, logs, recover, role, root, schema, secret delete, secret keys, secret list, snapshot list, tenant, token, " +
+			"discover, history, import, login, logout, logs, recover, role, root, schema, secret delete, secret keys, secret list, snapshot list, tenant, token, " +
 			"top, try, ui, uncordon, version, wait, webhook, whoami, why",
 	},
 }

@@ -382,7 +382,7 @@ type Tenant_builder struct {
 	// How many jobs it has, and how many it may have; 0: no limit.
 	Jobs      int32
 	JobsQuota int32
-	// Bytes of memory that its jobs take of the quota, and the quota. Both are 0 without a quota.
+	// Bytes of memory that its jobs take, and its quota; 0: no limit.
 	Memory      int64
 	MemoryQuota int64
 }
@@ -4980,6 +4980,8 @@ type PreviewJobResponse struct {
 	xxx_hidden_CheckState       string                 `protobuf:"bytes,8,opt,name=check_state,json=checkState"`
 	xxx_hidden_Check            *v1.SpecCheck          `protobuf:"bytes,9,opt,name=check"`
 	xxx_hidden_CheckUnavailable string                 `protobuf:"bytes,10,opt,name=check_unavailable,json=checkUnavailable"`
+	xxx_hidden_Verdict          string                 `protobuf:"bytes,11,opt,name=verdict"`
+	xxx_hidden_VerdictReason    string                 `protobuf:"bytes,12,opt,name=verdict_reason,json=verdictReason"`
 	unknownFields               protoimpl.UnknownFields
 	sizeCache                   protoimpl.SizeCache
 }
@@ -5081,6 +5083,20 @@ func (x *PreviewJobResponse) GetCheckUnavailable() string {
 	return ""
 }
 
+func (x *PreviewJobResponse) GetVerdict() string {
+	if x != nil {
+		return x.xxx_hidden_Verdict
+	}
+	return ""
+}
+
+func (x *PreviewJobResponse) GetVerdictReason() string {
+	if x != nil {
+		return x.xxx_hidden_VerdictReason
+	}
+	return ""
+}
+
 func (x *PreviewJobResponse) SetResult(v string) {
 	x.xxx_hidden_Result = v
 }
@@ -5121,6 +5137,14 @@ func (x *PreviewJobResponse) SetCheckUnavailable(v string) {
 	x.xxx_hidden_CheckUnavailable = v
 }
 
+func (x *PreviewJobResponse) SetVerdict(v string) {
+	x.xxx_hidden_Verdict = v
+}
+
+func (x *PreviewJobResponse) SetVerdictReason(v string) {
+	x.xxx_hidden_VerdictReason = v
+}
+
 func (x *PreviewJobResponse) HasCheck() bool {
 	if x == nil {
 		return false
@@ -5137,7 +5161,7 @@ type PreviewJobResponse_builder struct {
 
 	// created, configured or unchanged.
 	Result string
-	// Fields of the spec that would change, in the order of the manifest.
+	// Labels, annotations and fields of the spec that would change, in the order of the manifest.
 	Changes []*FieldChange
 	// What that means for the job, in sentences: whether it restarts, what becomes of its state.
 	Effects []string
@@ -5157,6 +5181,11 @@ type PreviewJobResponse_builder struct {
 	Check *v1.SpecCheck
 	// Why no check can begin now. Empty: one can.
 	CheckUnavailable string
+	// Of an edit: Unchanged, New, KeepsState, LosesState (the spec allows that), NotKnown or Refused. An edit that restarts a job
+	// with state is NotKnown until its check has ended. Empty: the hub is older.
+	Verdict string
+	// Why, for people. It can quote the job's program.
+	VerdictReason string
 }
 
 func (b0 PreviewJobResponse_builder) Build() *PreviewJobResponse {
@@ -5173,6 +5202,8 @@ func (b0 PreviewJobResponse_builder) Build() *PreviewJobResponse {
 	x.xxx_hidden_CheckState = b.CheckState
 	x.xxx_hidden_Check = b.Check
 	x.xxx_hidden_CheckUnavailable = b.CheckUnavailable
+	x.xxx_hidden_Verdict = b.Verdict
+	x.xxx_hidden_VerdictReason = b.VerdictReason
 	return m0
 }
 
@@ -9128,7 +9159,7 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x125\n" +
 	"\x06fields\x18\x03 \x03(\v2\x1d.waterwheel.admin.v1.BadFieldR\x06fields\"?\n" +
 	"\x11PreviewJobRequest\x12*\n" +
-	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\xee\x02\n" +
+	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\"\xaf\x03\n" +
 	"\x12PreviewJobResponse\x12\x16\n" +
 	"\x06result\x18\x01 \x01(\tR\x06result\x12:\n" +
 	"\achanges\x18\x02 \x03(\v2 .waterwheel.admin.v1.FieldChangeR\achanges\x12\x18\n" +
@@ -9141,7 +9172,9 @@ const file_waterwheel_admin_v1_admin_proto_rawDesc = "" +
 	"checkState\x124\n" +
 	"\x05check\x18\t \x01(\v2\x1e.waterwheel.flink.v1.SpecCheckR\x05check\x12+\n" +
 	"\x11check_unavailable\x18\n" +
-	" \x01(\tR\x10checkUnavailable\"\x8f\x01\n" +
+	" \x01(\tR\x10checkUnavailable\x12\x18\n" +
+	"\averdict\x18\v \x01(\tR\averdict\x12%\n" +
+	"\x0everdict_reason\x18\f \x01(\tR\rverdictReason\"\x8f\x01\n" +
 	"\x0fCheckJobRequest\x12*\n" +
 	"\x03job\x18\x01 \x01(\v2\x18.waterwheel.flink.v1.JobR\x03job\x127\n" +
 	"\tnot_after\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\bnotAfter\x12\x17\n" +

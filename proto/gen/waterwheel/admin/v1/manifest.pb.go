@@ -484,13 +484,14 @@ func (b0 PreviewManifestRequest_builder) Build() *PreviewManifestRequest {
 }
 
 type PreviewManifestResponse struct {
-	state              protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Faults  *[]*ManifestFault      `protobuf:"bytes,1,rep,name=faults"`
-	xxx_hidden_Tenant  string                 `protobuf:"bytes,2,opt,name=tenant"`
-	xxx_hidden_Name    string                 `protobuf:"bytes,3,opt,name=name"`
-	xxx_hidden_Preview *PreviewJobResponse    `protobuf:"bytes,4,opt,name=preview"`
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	state                 protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Faults     *[]*ManifestFault      `protobuf:"bytes,1,rep,name=faults"`
+	xxx_hidden_Tenant     string                 `protobuf:"bytes,2,opt,name=tenant"`
+	xxx_hidden_Name       string                 `protobuf:"bytes,3,opt,name=name"`
+	xxx_hidden_Preview    *PreviewJobResponse    `protobuf:"bytes,4,opt,name=preview"`
+	xxx_hidden_Connectors []string               `protobuf:"bytes,5,rep,name=connectors"`
+	unknownFields         protoimpl.UnknownFields
+	sizeCache             protoimpl.SizeCache
 }
 
 func (x *PreviewManifestResponse) Reset() {
@@ -548,6 +549,13 @@ func (x *PreviewManifestResponse) GetPreview() *PreviewJobResponse {
 	return nil
 }
 
+func (x *PreviewManifestResponse) GetConnectors() []string {
+	if x != nil {
+		return x.xxx_hidden_Connectors
+	}
+	return nil
+}
+
 func (x *PreviewManifestResponse) SetFaults(v []*ManifestFault) {
 	x.xxx_hidden_Faults = &v
 }
@@ -562,6 +570,10 @@ func (x *PreviewManifestResponse) SetName(v string) {
 
 func (x *PreviewManifestResponse) SetPreview(v *PreviewJobResponse) {
 	x.xxx_hidden_Preview = v
+}
+
+func (x *PreviewManifestResponse) SetConnectors(v []string) {
+	x.xxx_hidden_Connectors = v
 }
 
 func (x *PreviewManifestResponse) HasPreview() bool {
@@ -584,6 +596,8 @@ type PreviewManifestResponse_builder struct {
 	Tenant  string
 	Name    string
 	Preview *PreviewJobResponse
+	// The value for spec.connectors, if the tables of the SQL need one that it lacks. It is set beside faults too.
+	Connectors []string
 }
 
 func (b0 PreviewManifestResponse_builder) Build() *PreviewManifestResponse {
@@ -594,6 +608,7 @@ func (b0 PreviewManifestResponse_builder) Build() *PreviewManifestResponse {
 	x.xxx_hidden_Tenant = b.Tenant
 	x.xxx_hidden_Name = b.Name
 	x.xxx_hidden_Preview = b.Preview
+	x.xxx_hidden_Connectors = b.Connectors
 	return m0
 }
 
@@ -991,12 +1006,15 @@ const file_waterwheel_admin_v1_manifest_proto_rawDesc = "" +
 	"\bmanifest\x18\x01 \x01(\v2\x1d.waterwheel.admin.v1.ManifestR\bmanifest\"k\n" +
 	"\x16PreviewManifestRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x129\n" +
-	"\bmanifest\x18\x02 \x01(\v2\x1d.waterwheel.admin.v1.ManifestR\bmanifest\"\xc4\x01\n" +
+	"\bmanifest\x18\x02 \x01(\v2\x1d.waterwheel.admin.v1.ManifestR\bmanifest\"\xe4\x01\n" +
 	"\x17PreviewManifestResponse\x12:\n" +
 	"\x06faults\x18\x01 \x03(\v2\".waterwheel.admin.v1.ManifestFaultR\x06faults\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\tR\x06tenant\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12A\n" +
-	"\apreview\x18\x04 \x01(\v2'.waterwheel.admin.v1.PreviewJobResponseR\apreview\"\x82\x01\n" +
+	"\apreview\x18\x04 \x01(\v2'.waterwheel.admin.v1.PreviewJobResponseR\apreview\x12\x1e\n" +
+	"\n" +
+	"connectors\x18\x05 \x03(\tR\n" +
+	"connectors\"\x82\x01\n" +
 	"\x14CheckManifestRequest\x12\x16\n" +
 	"\x06tenant\x18\x01 \x01(\tR\x06tenant\x129\n" +
 	"\bmanifest\x18\x02 \x01(\v2\x1d.waterwheel.admin.v1.ManifestR\bmanifest\x12\x17\n" +

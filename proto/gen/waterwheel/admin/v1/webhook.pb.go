@@ -459,7 +459,7 @@ type CreateWebhookRequest_builder struct {
 	// cloudevents or slack. Default cloudevents.
 	Format string
 	// None: all of failover.waiting, failover.started, failover.blocked, failover.completed, job.rolledback, job.stopped,
-	// job.finding, job.slot, cluster.lost, cluster.back and token.expiring. An admin of the hub can also name hub.credential.expiring, which
+	// job.finding, job.slot, job.attention, cluster.lost, cluster.back and token.expiring. An admin of the hub can also name hub.credential.expiring, which
 	// no webhook gets otherwise.
 	Events []string
 }

@@ -141,6 +141,7 @@ type Step struct {
 	xxx_hidden_StateBytes   float64                `protobuf:"fixed64,13,opt,name=state_bytes,json=stateBytes"`
 	xxx_hidden_LateRows     float64                `protobuf:"fixed64,14,opt,name=late_rows,json=lateRows"`
 	xxx_hidden_Findings     *[]*Finding            `protobuf:"bytes,15,rep,name=findings"`
+	xxx_hidden_Place        string                 `protobuf:"bytes,16,opt,name=place"`
 	unknownFields           protoimpl.UnknownFields
 	sizeCache               protoimpl.SizeCache
 }
@@ -277,6 +278,13 @@ func (x *Step) GetFindings() []*Finding {
 	return nil
 }
 
+func (x *Step) GetPlace() string {
+	if x != nil {
+		return x.xxx_hidden_Place
+	}
+	return ""
+}
+
 func (x *Step) SetKind(v string) {
 	x.xxx_hidden_Kind = v
 }
@@ -337,6 +345,10 @@ func (x *Step) SetFindings(v []*Finding) {
 	x.xxx_hidden_Findings = &v
 }
 
+func (x *Step) SetPlace(v string) {
+	x.xxx_hidden_Place = v
+}
+
 func (x *Step) HasWatermark() bool {
 	if x == nil {
 		return false
@@ -380,6 +392,8 @@ type Step_builder struct {
 	LateRows float64
 	// Those of status.findings that are at this step. The hub sets them.
 	Findings []*Finding
+	// With spec.sqlFiles: line as FILE:LINE. Set by the hub.
+	Place string
 }
 
 func (b0 Step_builder) Build() *Step {
@@ -401,6 +415,7 @@ func (b0 Step_builder) Build() *Step {
 	x.xxx_hidden_StateBytes = b.StateBytes
 	x.xxx_hidden_LateRows = b.LateRows
 	x.xxx_hidden_Findings = &b.Findings
+	x.xxx_hidden_Place = b.Place
 	return m0
 }
 
@@ -487,7 +502,7 @@ const file_waterwheel_flink_v1_graph_proto_rawDesc = "" +
 	"\x05steps\x18\x01 \x03(\v2\x19.waterwheel.flink.v1.StepR\x05steps\x129\n" +
 	"\n" +
 	"sampled_at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\tsampledAt\x12%\n" +
-	"\x0enames_withheld\x18\x03 \x01(\tR\rnamesWithheld\"\xcb\x03\n" +
+	"\x0enames_withheld\x18\x03 \x01(\tR\rnamesWithheld\"\xe1\x03\n" +
 	"\x04Step\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05title\x18\x02 \x01(\tR\x05title\x12\x16\n" +
@@ -505,7 +520,8 @@ const file_waterwheel_flink_v1_graph_proto_rawDesc = "" +
 	"\vstate_bytes\x18\r \x01(\x01R\n" +
 	"stateBytes\x12\x1b\n" +
 	"\tlate_rows\x18\x0e \x01(\x01R\blateRows\x128\n" +
-	"\bfindings\x18\x0f \x03(\v2\x1c.waterwheel.flink.v1.FindingR\bfindings\"X\n" +
+	"\bfindings\x18\x0f \x03(\v2\x1c.waterwheel.flink.v1.FindingR\bfindings\x12\x14\n" +
+	"\x05place\x18\x10 \x01(\tR\x05place\"X\n" +
 	"\x10EventTimeFigures\x12'\n" +
 	"\x0fwatermark_delay\x18\x01 \x01(\x02R\x0ewatermarkDelay\x12\x1b\n" +
 	"\tlate_rows\x18\x02 \x01(\x02R\blateRowsB\xe3\x01\n" +

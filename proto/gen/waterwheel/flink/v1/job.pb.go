@@ -439,6 +439,7 @@ type JobSpec struct {
 	xxx_hidden_Files                 *[]*File               `protobuf:"bytes,28,rep,name=files"`
 	xxx_hidden_Sql                   string                 `protobuf:"bytes,29,opt,name=sql"`
 	xxx_hidden_SqlFile               string                 `protobuf:"bytes,30,opt,name=sql_file,json=sqlFile"`
+	xxx_hidden_SqlFiles              []string               `protobuf:"bytes,45,rep,name=sql_files,json=sqlFiles"`
 	xxx_hidden_Python                string                 `protobuf:"bytes,31,opt,name=python"`
 	xxx_hidden_PythonFile            string                 `protobuf:"bytes,32,opt,name=python_file,json=pythonFile"`
 	xxx_hidden_ShareWith             string                 `protobuf:"bytes,33,opt,name=share_with,json=shareWith"`
@@ -698,6 +699,13 @@ func (x *JobSpec) GetSqlFile() string {
 	return ""
 }
 
+func (x *JobSpec) GetSqlFiles() []string {
+	if x != nil {
+		return x.xxx_hidden_SqlFiles
+	}
+	return nil
+}
+
 func (x *JobSpec) GetPython() string {
 	if x != nil {
 		return x.xxx_hidden_Python
@@ -878,7 +886,7 @@ func (x *JobSpec) SetPlacement(v *Placement) {
 
 func (x *JobSpec) SetPriority(v int32) {
 	x.xxx_hidden_Priority = v
-	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 44)
+	protoimpl.X.SetPresent(&(x.XXX_presence[0]), 20, 45)
 }
 
 func (x *JobSpec) SetAutoscale(v *Autoscale) {
@@ -915,6 +923,10 @@ func (x *JobSpec) SetSql(v string) {
 
 func (x *JobSpec) SetSqlFile(v string) {
 	x.xxx_hidden_SqlFile = v
+}
+
+func (x *JobSpec) SetSqlFiles(v []string) {
+	x.xxx_hidden_SqlFiles = v
 }
 
 func (x *JobSpec) SetPython(v string) {
@@ -1192,6 +1204,9 @@ type JobSpec_builder struct {
 	Sql string
 	// A file beside the manifest with such statements. The command line reads it and sends it as sql.
 	SqlFile string
+	// Files with statements, such as ../tables.sql, that come before those of sql or sqlFile. The job leaves out each table, view,
+	// function and catalog that it does not use. The command line sends all as sql, with a comment that names each file.
+	SqlFiles []string
 	// A program in Python that runs instead of a jar. Its arguments are jar.args, and it can import modules from files.
 	Python string
 	// A file beside the manifest with such a program. The command line reads it and sends it as python.
@@ -1256,7 +1271,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Snapshots = b.Snapshots
 	x.xxx_hidden_Placement = b.Placement
 	if b.Priority != nil {
-		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 44)
+		protoimpl.X.SetPresentNonAtomic(&(x.XXX_presence[0]), 20, 45)
 		x.xxx_hidden_Priority = *b.Priority
 	}
 	x.xxx_hidden_Autoscale = b.Autoscale
@@ -1268,6 +1283,7 @@ func (b0 JobSpec_builder) Build() *JobSpec {
 	x.xxx_hidden_Files = &b.Files
 	x.xxx_hidden_Sql = b.Sql
 	x.xxx_hidden_SqlFile = b.SqlFile
+	x.xxx_hidden_SqlFiles = b.SqlFiles
 	x.xxx_hidden_Python = b.Python
 	x.xxx_hidden_PythonFile = b.PythonFile
 	x.xxx_hidden_ShareWith = b.ShareWith
@@ -5178,6 +5194,7 @@ type Finding struct {
 	xxx_hidden_Silenced    bool                   `protobuf:"varint,12,opt,name=silenced"`
 	xxx_hidden_Origin      string                 `protobuf:"bytes,13,opt,name=origin"`
 	xxx_hidden_Publication string                 `protobuf:"bytes,14,opt,name=publication"`
+	xxx_hidden_Place       string                 `protobuf:"bytes,15,opt,name=place"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -5305,6 +5322,13 @@ func (x *Finding) GetPublication() string {
 	return ""
 }
 
+func (x *Finding) GetPlace() string {
+	if x != nil {
+		return x.xxx_hidden_Place
+	}
+	return ""
+}
+
 func (x *Finding) SetKind(v string) {
 	x.xxx_hidden_Kind = v
 }
@@ -5359,6 +5383,10 @@ func (x *Finding) SetOrigin(v string) {
 
 func (x *Finding) SetPublication(v string) {
 	x.xxx_hidden_Publication = v
+}
+
+func (x *Finding) SetPlace(v string) {
+	x.xxx_hidden_Place = v
 }
 
 func (x *Finding) HasSince() bool {
@@ -5425,6 +5453,8 @@ type Finding_builder struct {
 	Origin string
 	// Of TableNotPublished: the publication that lacks the table.
 	Publication string
+	// With spec.sqlFiles: line as FILE:LINE. Set by the hub.
+	Place string
 }
 
 func (b0 Finding_builder) Build() *Finding {
@@ -5445,6 +5475,7 @@ func (b0 Finding_builder) Build() *Finding {
 	x.xxx_hidden_Silenced = b.Silenced
 	x.xxx_hidden_Origin = b.Origin
 	x.xxx_hidden_Publication = b.Publication
+	x.xxx_hidden_Place = b.Place
 	return m0
 }
 
@@ -7216,6 +7247,8 @@ type Remedy struct {
 	xxx_hidden_Points      []string               `protobuf:"bytes,20,rep,name=points"`
 	xxx_hidden_Kind        string                 `protobuf:"bytes,14,opt,name=kind"`
 	xxx_hidden_Note        string                 `protobuf:"bytes,15,opt,name=note"`
+	xxx_hidden_Seek        *Seek                  `protobuf:"bytes,16,opt,name=seek"`
+	xxx_hidden_Secret      string                 `protobuf:"bytes,17,opt,name=secret"`
 	unknownFields          protoimpl.UnknownFields
 	sizeCache              protoimpl.SizeCache
 }
@@ -7357,6 +7390,20 @@ func (x *Remedy) GetNote() string {
 	return ""
 }
 
+func (x *Remedy) GetSeek() *Seek {
+	if x != nil {
+		return x.xxx_hidden_Seek
+	}
+	return nil
+}
+
+func (x *Remedy) GetSecret() string {
+	if x != nil {
+		return x.xxx_hidden_Secret
+	}
+	return ""
+}
+
 func (x *Remedy) SetTitle(v string) {
 	x.xxx_hidden_Title = v
 }
@@ -7421,6 +7468,14 @@ func (x *Remedy) SetNote(v string) {
 	x.xxx_hidden_Note = v
 }
 
+func (x *Remedy) SetSeek(v *Seek) {
+	x.xxx_hidden_Seek = v
+}
+
+func (x *Remedy) SetSecret(v string) {
+	x.xxx_hidden_Secret = v
+}
+
 func (x *Remedy) HasStateChange() bool {
 	if x == nil {
 		return false
@@ -7428,8 +7483,19 @@ func (x *Remedy) HasStateChange() bool {
 	return x.xxx_hidden_StateChange != nil
 }
 
+func (x *Remedy) HasSeek() bool {
+	if x == nil {
+		return false
+	}
+	return x.xxx_hidden_Seek != nil
+}
+
 func (x *Remedy) ClearStateChange() {
 	x.xxx_hidden_StateChange = nil
+}
+
+func (x *Remedy) ClearSeek() {
+	x.xxx_hidden_Seek = nil
 }
 
 type Remedy_builder struct {
@@ -7445,6 +7511,8 @@ type Remedy_builder struct {
 	// acknowledge: AcknowledgeSkippedRows. set-secret: SetSecret of the secret that the command names.
 	// failover: FailOverCluster of the job's cluster, to cluster. accept, discard: SettleJob.
 	// invite: InviteCluster for the job's cluster, with replace. allow-change: AllowStateChange with state_change.
+	// seek: SeekJob with seek, after ShowSeek. delete-unsaved: DeleteJob with the policy cancel.
+	// skip-cluster: SkipCluster of cluster. list-unclear: GetRecovery.
 	// Empty: there is only the command.
 	Action string
 	// The field below that the person has to fill in first: from, cluster or generation. Empty: none.
@@ -7459,7 +7527,7 @@ type Remedy_builder struct {
 	NoSavepoint bool
 	// With rollback: the generation to return to. 0: the hub chooses.
 	Generation int32
-	// With move and failover: the target.
+	// With move and failover: the target. With skip-cluster: that cluster.
 	Cluster string
 	// With invite: the new agent replaces the cluster's earlier one.
 	Replace bool
@@ -7473,6 +7541,10 @@ type Remedy_builder struct {
 	Kind string
 	// Another way to do the same. Empty: there is none.
 	Note string
+	// With seek: the records to skip, or how many may fail.
+	Seek *Seek
+	// With set-secret: its name.
+	Secret string
 }
 
 func (b0 Remedy_builder) Build() *Remedy {
@@ -7495,6 +7567,8 @@ func (b0 Remedy_builder) Build() *Remedy {
 	x.xxx_hidden_Points = b.Points
 	x.xxx_hidden_Kind = b.Kind
 	x.xxx_hidden_Note = b.Note
+	x.xxx_hidden_Seek = b.Seek
+	x.xxx_hidden_Secret = b.Secret
 	return m0
 }
 
@@ -11597,7 +11671,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a>\n" +
 	"\x10AnnotationsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x87\x11\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xa4\x11\n" +
 	"\aJobSpec\x12\x18\n" +
 	"\acluster\x18\x01 \x01(\tR\acluster\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12#\n" +
@@ -11632,7 +11706,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\fpod_template\x18\x1b \x01(\v2\x17.google.protobuf.StructR\vpodTemplate\x12/\n" +
 	"\x05files\x18\x1c \x03(\v2\x19.waterwheel.flink.v1.FileR\x05files\x12\x10\n" +
 	"\x03sql\x18\x1d \x01(\tR\x03sql\x12\x19\n" +
-	"\bsql_file\x18\x1e \x01(\tR\asqlFile\x12\x16\n" +
+	"\bsql_file\x18\x1e \x01(\tR\asqlFile\x12\x1b\n" +
+	"\tsql_files\x18- \x03(\tR\bsqlFiles\x12\x16\n" +
 	"\x06python\x18\x1f \x01(\tR\x06python\x12\x1f\n" +
 	"\vpython_file\x18  \x01(\tR\n" +
 	"pythonFile\x12\x1d\n" +
@@ -11859,7 +11934,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x11retention_seconds\x18\x02 \x01(\x01R\x10retentionSeconds\x12\x12\n" +
 	"\x04slot\x18\x03 \x01(\tR\x04slot\x12\x19\n" +
 	"\bis_table\x18\x04 \x01(\bR\aisTable\x12%\n" +
-	"\x0emost_snapshots\x18\x05 \x01(\x05R\rmostSnapshots\"\x99\x03\n" +
+	"\x0emost_snapshots\x18\x05 \x01(\x05R\rmostSnapshots\"\xaf\x03\n" +
 	"\aFinding\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05cause\x18\x02 \x01(\tR\x05cause\x120\n" +
@@ -11877,7 +11952,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\twatermark\x18\v \x01(\v2\x1a.google.protobuf.TimestampR\twatermark\x12\x1a\n" +
 	"\bsilenced\x18\f \x01(\bR\bsilenced\x12\x16\n" +
 	"\x06origin\x18\r \x01(\tR\x06origin\x12 \n" +
-	"\vpublication\x18\x0e \x01(\tR\vpublication\"7\n" +
+	"\vpublication\x18\x0e \x01(\tR\vpublication\x12\x14\n" +
+	"\x05place\x18\x0f \x01(\tR\x05place\"7\n" +
 	"\tTaskLimit\x12\x14\n" +
 	"\x05tasks\x18\x01 \x01(\x05R\x05tasks\x12\x14\n" +
 	"\x05table\x18\x02 \x01(\tR\x05table\"\xd9\x01\n" +
@@ -11974,7 +12050,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x05cause\x18\x0f \x01(\v2\x1a.waterwheel.flink.v1.CauseR\x05cause\x12\x1d\n" +
 	"\n" +
 	"cause_kind\x18\x14 \x01(\tR\tcauseKind\x12\x1a\n" +
-	"\breferral\x18\x10 \x01(\tR\breferral\"\xc0\x03\n" +
+	"\breferral\x18\x10 \x01(\tR\breferral\"\x87\x04\n" +
 	"\x06Remedy\x12\x14\n" +
 	"\x05title\x18\x01 \x01(\tR\x05title\x12\x18\n" +
 	"\acommand\x18\x02 \x01(\tR\acommand\x12\x16\n" +
@@ -11994,7 +12070,9 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\awarning\x18\r \x01(\tR\awarning\x12\x16\n" +
 	"\x06points\x18\x14 \x03(\tR\x06points\x12\x12\n" +
 	"\x04kind\x18\x0e \x01(\tR\x04kind\x12\x12\n" +
-	"\x04note\x18\x0f \x01(\tR\x04note\"\xc5\x03\n" +
+	"\x04note\x18\x0f \x01(\tR\x04note\x12-\n" +
+	"\x04seek\x18\x10 \x01(\v2\x19.waterwheel.flink.v1.SeekR\x04seek\x12\x16\n" +
+	"\x06secret\x18\x11 \x01(\tR\x06secret\"\xc5\x03\n" +
 	"\bDecision\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x05R\x02id\x12*\n" +
 	"\x02at\x18\x02 \x01(\v2\x1a.google.protobuf.TimestampR\x02at\x12\x0e\n" +
@@ -12303,6 +12381,7 @@ var file_waterwheel_flink_v1_job_proto_goTypes = []any{
 	(*StateVerdict)(nil),          // 80: waterwheel.flink.v1.StateVerdict
 	(*History)(nil),               // 81: waterwheel.flink.v1.History
 	(*JobRequest)(nil),            // 82: waterwheel.flink.v1.JobRequest
+	(*Seek)(nil),                  // 83: waterwheel.flink.v1.Seek
 }
 var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	1,   // 0: waterwheel.flink.v1.Job.metadata:type_name -> waterwheel.flink.v1.Metadata
@@ -12400,49 +12479,50 @@ var file_waterwheel_flink_v1_job_proto_depIdxs = []int32{
 	44,  // 92: waterwheel.flink.v1.Summary.remedies:type_name -> waterwheel.flink.v1.Remedy
 	37,  // 93: waterwheel.flink.v1.Summary.cause:type_name -> waterwheel.flink.v1.Cause
 	3,   // 94: waterwheel.flink.v1.Remedy.state_change:type_name -> waterwheel.flink.v1.StateChange
-	77,  // 95: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
-	46,  // 96: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
-	77,  // 97: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
-	77,  // 98: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
-	77,  // 99: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
-	77,  // 100: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
-	79,  // 101: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
-	77,  // 102: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
-	77,  // 103: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
-	79,  // 104: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
-	52,  // 105: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
-	77,  // 106: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
-	77,  // 107: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
-	38,  // 108: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
-	80,  // 109: waterwheel.flink.v1.SpecCheck.verdict:type_name -> waterwheel.flink.v1.StateVerdict
-	77,  // 110: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
-	61,  // 111: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
-	60,  // 112: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
-	58,  // 113: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
-	56,  // 114: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
-	77,  // 115: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
-	57,  // 116: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
-	77,  // 117: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
-	77,  // 118: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
-	79,  // 119: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
-	79,  // 120: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
-	79,  // 121: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
-	59,  // 122: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
-	79,  // 123: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
-	79,  // 124: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
-	79,  // 125: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
-	77,  // 126: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
-	57,  // 127: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
-	77,  // 128: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
-	77,  // 129: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
-	77,  // 130: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
-	77,  // 131: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
-	77,  // 132: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
-	133, // [133:133] is the sub-list for method output_type
-	133, // [133:133] is the sub-list for method input_type
-	133, // [133:133] is the sub-list for extension type_name
-	133, // [133:133] is the sub-list for extension extendee
-	0,   // [0:133] is the sub-list for field type_name
+	83,  // 95: waterwheel.flink.v1.Remedy.seek:type_name -> waterwheel.flink.v1.Seek
+	77,  // 96: waterwheel.flink.v1.Decision.at:type_name -> google.protobuf.Timestamp
+	46,  // 97: waterwheel.flink.v1.Decision.changes:type_name -> waterwheel.flink.v1.FieldChange
+	77,  // 98: waterwheel.flink.v1.Decision.proven_by:type_name -> google.protobuf.Timestamp
+	77,  // 99: waterwheel.flink.v1.Decision.ended_at:type_name -> google.protobuf.Timestamp
+	77,  // 100: waterwheel.flink.v1.Figures.at:type_name -> google.protobuf.Timestamp
+	77,  // 101: waterwheel.flink.v1.Home.checked_at:type_name -> google.protobuf.Timestamp
+	79,  // 102: waterwheel.flink.v1.Home.took:type_name -> google.protobuf.Duration
+	77,  // 103: waterwheel.flink.v1.Move.began_at:type_name -> google.protobuf.Timestamp
+	77,  // 104: waterwheel.flink.v1.Move.since:type_name -> google.protobuf.Timestamp
+	79,  // 105: waterwheel.flink.v1.Move.outage:type_name -> google.protobuf.Duration
+	52,  // 106: waterwheel.flink.v1.Move.steps:type_name -> waterwheel.flink.v1.MoveStep
+	77,  // 107: waterwheel.flink.v1.Move.snapshot_at:type_name -> google.protobuf.Timestamp
+	77,  // 108: waterwheel.flink.v1.MoveStep.at:type_name -> google.protobuf.Timestamp
+	38,  // 109: waterwheel.flink.v1.SpecCheck.refused_change:type_name -> waterwheel.flink.v1.RefusedChange
+	80,  // 110: waterwheel.flink.v1.SpecCheck.verdict:type_name -> waterwheel.flink.v1.StateVerdict
+	77,  // 111: waterwheel.flink.v1.Inventory.read_at:type_name -> google.protobuf.Timestamp
+	61,  // 112: waterwheel.flink.v1.Inventory.items:type_name -> waterwheel.flink.v1.StoredSnapshot
+	60,  // 113: waterwheel.flink.v1.Inventory.results:type_name -> waterwheel.flink.v1.SnapshotResult
+	58,  // 114: waterwheel.flink.v1.Inventory.sign:type_name -> waterwheel.flink.v1.Sign
+	56,  // 115: waterwheel.flink.v1.Inventory.scrub:type_name -> waterwheel.flink.v1.Scrub
+	77,  // 116: waterwheel.flink.v1.Scrub.checked_at:type_name -> google.protobuf.Timestamp
+	57,  // 117: waterwheel.flink.v1.Scrub.damage:type_name -> waterwheel.flink.v1.Damage
+	77,  // 118: waterwheel.flink.v1.Scrub.found_at:type_name -> google.protobuf.Timestamp
+	77,  // 119: waterwheel.flink.v1.Scrub.repaired_at:type_name -> google.protobuf.Timestamp
+	79,  // 120: waterwheel.flink.v1.Sign.every:type_name -> google.protobuf.Duration
+	79,  // 121: waterwheel.flink.v1.Sign.age:type_name -> google.protobuf.Duration
+	79,  // 122: waterwheel.flink.v1.Sign.watched:type_name -> google.protobuf.Duration
+	59,  // 123: waterwheel.flink.v1.Sign.progress:type_name -> waterwheel.flink.v1.JobProgress
+	79,  // 124: waterwheel.flink.v1.JobProgress.tasks_for:type_name -> google.protobuf.Duration
+	79,  // 125: waterwheel.flink.v1.JobProgress.since_checkpoint:type_name -> google.protobuf.Duration
+	79,  // 126: waterwheel.flink.v1.JobProgress.checkpoint_every:type_name -> google.protobuf.Duration
+	77,  // 127: waterwheel.flink.v1.StoredSnapshot.completed_at:type_name -> google.protobuf.Timestamp
+	57,  // 128: waterwheel.flink.v1.StoredSnapshot.damage:type_name -> waterwheel.flink.v1.Damage
+	77,  // 129: waterwheel.flink.v1.FlinkStatus.start_time:type_name -> google.protobuf.Timestamp
+	77,  // 130: waterwheel.flink.v1.Snapshot.completed_at:type_name -> google.protobuf.Timestamp
+	77,  // 131: waterwheel.flink.v1.Condition.last_transition_time:type_name -> google.protobuf.Timestamp
+	77,  // 132: waterwheel.flink.v1.Transition.at:type_name -> google.protobuf.Timestamp
+	77,  // 133: waterwheel.flink.v1.Nack.at:type_name -> google.protobuf.Timestamp
+	134, // [134:134] is the sub-list for method output_type
+	134, // [134:134] is the sub-list for method input_type
+	134, // [134:134] is the sub-list for extension type_name
+	134, // [134:134] is the sub-list for extension extendee
+	0,   // [0:134] is the sub-list for field type_name
 }
 
 func init() { file_waterwheel_flink_v1_job_proto_init() }

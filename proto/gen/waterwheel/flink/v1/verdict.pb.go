@@ -152,6 +152,7 @@ type PartVerdict struct {
 	xxx_hidden_Changes []string               `protobuf:"bytes,6,rep,name=changes"`
 	xxx_hidden_Effects []string               `protobuf:"bytes,7,rep,name=effects"`
 	xxx_hidden_Ways    *[]*WayVerdict         `protobuf:"bytes,8,rep,name=ways"`
+	xxx_hidden_Places  []string               `protobuf:"bytes,9,rep,name=places"`
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -239,6 +240,13 @@ func (x *PartVerdict) GetWays() []*WayVerdict {
 	return nil
 }
 
+func (x *PartVerdict) GetPlaces() []string {
+	if x != nil {
+		return x.xxx_hidden_Places
+	}
+	return nil
+}
+
 func (x *PartVerdict) SetName(v string) {
 	x.xxx_hidden_Name = v
 }
@@ -271,6 +279,10 @@ func (x *PartVerdict) SetWays(v []*WayVerdict) {
 	x.xxx_hidden_Ways = &v
 }
 
+func (x *PartVerdict) SetPlaces(v []string) {
+	x.xxx_hidden_Places = v
+}
+
 type PartVerdict_builder struct {
 	_ [0]func() // Prevents comparability and use of unkeyed literals for the builder.
 
@@ -290,6 +302,8 @@ type PartVerdict_builder struct {
 	Effects []string
 	// What each value of spec.stateChange.state would do to it. RefusedChange says which ones are offered.
 	Ways []*WayVerdict
+	// With spec.sqlFiles: lines as FILE:LINE, unless it is removed. Set by the hub.
+	Places []string
 }
 
 func (b0 PartVerdict_builder) Build() *PartVerdict {
@@ -304,6 +318,7 @@ func (b0 PartVerdict_builder) Build() *PartVerdict {
 	x.xxx_hidden_Changes = b.Changes
 	x.xxx_hidden_Effects = b.Effects
 	x.xxx_hidden_Ways = &b.Ways
+	x.xxx_hidden_Places = b.Places
 	return m0
 }
 
@@ -391,7 +406,7 @@ const file_waterwheel_flink_v1_verdict_proto_rawDesc = "" +
 	"\x05parts\x18\x02 \x03(\v2 .waterwheel.flink.v1.PartVerdictR\x05parts\x12\x18\n" +
 	"\aomitted\x18\x03 \x01(\x05R\aomitted\x12\x14\n" +
 	"\x05notes\x18\x04 \x03(\tR\x05notes\x12!\n" +
-	"\freplay_notes\x18\x05 \x03(\tR\vreplayNotes\"\xee\x01\n" +
+	"\freplay_notes\x18\x05 \x03(\tR\vreplayNotes\"\x86\x02\n" +
 	"\vPartVerdict\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
 	"\x05lines\x18\x02 \x03(\x05R\x05lines\x12\x18\n" +
@@ -400,7 +415,8 @@ const file_waterwheel_flink_v1_verdict_proto_rawDesc = "" +
 	"\aresults\x18\x05 \x01(\tR\aresults\x12\x18\n" +
 	"\achanges\x18\x06 \x03(\tR\achanges\x12\x18\n" +
 	"\aeffects\x18\a \x03(\tR\aeffects\x123\n" +
-	"\x04ways\x18\b \x03(\v2\x1f.waterwheel.flink.v1.WayVerdictR\x04ways\":\n" +
+	"\x04ways\x18\b \x03(\v2\x1f.waterwheel.flink.v1.WayVerdictR\x04ways\x12\x16\n" +
+	"\x06places\x18\t \x03(\tR\x06places\":\n" +
 	"\n" +
 	"WayVerdict\x12\x14\n" +
 	"\x05state\x18\x01 \x01(\tR\x05state\x12\x16\n" +

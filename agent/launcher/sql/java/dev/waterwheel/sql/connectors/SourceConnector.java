@@ -1,5 +1,6 @@
 package dev.waterwheel.sql.connectors;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,17 @@ public interface SourceConnector extends Connector {
     /** Can `try` read it? It returns the options with which the source changes nothing, or null if none are known. */
     default Map<String, String> makeHarmless(Map<String, String> options) {
         return null;
+    }
+
+    /** Which columns has it? It returns the rows that the hub's package discover reads, or null if that is not known. */
+    default List<List<String>> askColumns(Map<String, String> options, String question, Duration limit)
+            throws IOException {
+        return null;
+    }
+
+    /** Where can a query begin, if the table names no start? It returns the options with one. */
+    default Map<String, String> addStart(Map<String, String> options) {
+        return options;
     }
 
     /** Can `try` read the tables of its catalog? */

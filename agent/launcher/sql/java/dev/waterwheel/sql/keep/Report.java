@@ -103,9 +103,6 @@ public final class Report {
                 .map(table -> new StatementVerdict(taken, table, replayable(table)))
                 .collect(Collectors.toList());
         Map<String, Object> data = new HashMap<>(Map.of("parts", parts, "notes", notes));
-        if (notes.stream().anyMatch(note -> note.startsWith("not known: "))) {
-            data.put("outcome", "NotKnown");
-        }
         boolean mayReplay = verdict.accepted.isEmpty() || verdict.accepted.equals(Consent.REPLAY);
         if (mayReplay && verdict.replay != null && verdict.replay.isPossible()) {
             data.put("replayNotes", ReplayNotes.all(verdict.replay));

@@ -12,6 +12,9 @@ import dev.waterwheel.sql.script.CatalogChanges;
 import dev.waterwheel.sql.script.StandIn;
 import dev.waterwheel.sql.script.Statement;
 import dev.waterwheel.sql.script.Tables;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,11 @@ import org.apache.flink.table.factories.FactoryUtil;
 
 /** Lets a try read only sources that are known to change nothing, and sends its rows to the JobManager. */
 final class TryDetour extends Detour {
+    private static final Duration FOR_ONE_ANSWER = Duration.ofSeconds(15);
+
+    /** By the options of their tables. Flink makes a source more than once. */
+    private final Map<Map<String, String>, List<List<String>>> descriptions = new HashMap<>();
+
     private final Request request;
     private final Set<ObjectIdentifier> allowed = new HashSet<>();
 
@@ -110,8 +118,16 @@ final class TryDetour extends Detour {
     public DynamicTableSource createDynamicTableSource(Context table) {
         String name = Connectors.nameIn(table.getCatalogTable().getOptions());
         SourceConnector connector = Connectors.findSource(name);
+        Map<String, String> options = table.getCatalogTable().getOptions();
+        if (options.containsKey(DescribedTable.OPTION)) {
+            allowed.add(table.getObjectIdentifier());
+            return new DescribedTable(
+                    descriptions.computeIfAbsent(options, asked -> describe(connector, asked)),
+                    table.getPhysicalRowDataType());
+        }
+        // A query can read a table that the job only writes.
         Map<String, String> harmless =
-                connector.makeHarmless(table.getCatalogTable().getOptions());
+                connector.makeHarmless(statement.does("show") ? connector.addStart(options) : options);
         if (harmless == null && !statement.readsRows()) {
             return new StandIn(table); // for a view, which may stay unused
         } else if (harmless == null) {
@@ -128,6 +144,22 @@ final class TryDetour extends Detour {
                 table.getConfiguration(),
                 table.getClassLoader(),
                 table.isTemporary());
+    }
+
+    private static List<List<String>> describe(SourceConnector connector, Map<String, String> options) {
+        List<List<String>> rows;
+        try {
+            rows = connector.askColumns(options, options.get(DescribedTable.OPTION), FOR_ONE_ANSWER);
+        } catch (IOException e) {
+            throw new ValidationException(e.getMessage());
+        }
+        if (rows == null) {
+            throw new ValidationException("the columns of a table in " + connector.title() + " are not known");
+        } else if (rows.isEmpty()) {
+            throw new ValidationException(
+                    "the database has no such table, or the user may not see it. Correct 'table-name'");
+        }
+        return rows;
     }
 
     private static String refusal(ObjectIdentifier table, String why) {

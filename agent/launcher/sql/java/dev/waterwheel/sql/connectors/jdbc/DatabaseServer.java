@@ -5,6 +5,7 @@ import dev.waterwheel.sql.connectors.Finding;
 import dev.waterwheel.sql.connectors.Server;
 import dev.waterwheel.sql.connectors.UsedTable;
 import java.io.EOFException;
+import java.io.IOException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.flink.util.ExceptionUtils;
@@ -102,6 +104,40 @@ public final class DatabaseServer implements Server {
             }
         }
         return findings;
+    }
+
+    /** Reads the columns of the first table that a test takes by its schema and name. Without a test, it reads the named one. */
+    public List<List<String>> askColumns(String name, BiPredicate<String, String> isCaptured, Duration timeout)
+            throws IOException {
+        if (dialect == null
+                || (url + properties.keySet()).toLowerCase(Locale.ROOT).contains("createdatabaseifnotexist")) {
+            throw new IOException(
+                    "only PostgreSQL and MySQL are asked for columns, and only if a connection creates no database");
+        }
+        try (Connection connection = connect(timeout)) {
+            DatabaseColumns columns = new DatabaseColumns(connection, dialect, timeout);
+            return isCaptured == null ? columns.readNamed(name) : columns.readFirstOf(isCaptured);
+        } catch (SQLException e) {
+            throw new IOException(explainUnasked(e));
+        } catch (ReflectiveOperationException e) {
+            throw new IOException(
+                    "the job lacks the driver " + driver + ". Add jdbc or mysql-driver to spec.connectors");
+        }
+    }
+
+    /** It quotes nothing of the failure, which can have the login. */
+    private String explainUnasked(SQLException failure) {
+        switch (dialect.faultOf(failure)) {
+            case LOGIN:
+            case PRIVILEGE:
+                return "the database refuses the login. Correct 'username' or 'password', or let the user in from this cluster";
+            case DATABASE:
+                return "the server has no such database. Correct its name";
+            default:
+                return isSilence(failure)
+                        ? "the database gives no answer. Correct its address"
+                        : "the database could not be asked (error " + dialect.codeOf(failure) + ")";
+        }
     }
 
     private Connection connect(Duration timeout) throws SQLException, ReflectiveOperationException {

@@ -12,6 +12,9 @@ import dev.waterwheel.sql.connectors.SinkConnector;
 import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.connectors.Writing;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 /** Tables of a database, which are read once, looked up or written. */
@@ -46,6 +49,13 @@ public final class JdbcConnector extends NamedConnector implements SourceConnect
     @Override
     public Map<String, String> makeHarmless(Map<String, String> options) {
         return options;
+    }
+
+    @Override
+    public List<List<String>> askColumns(Map<String, String> options, String question, Duration limit)
+            throws IOException {
+        return new DatabaseServer(options, options.getOrDefault("url", ""), null)
+                .askColumns(options.getOrDefault("table-name", ""), null, limit);
     }
 
     @Override

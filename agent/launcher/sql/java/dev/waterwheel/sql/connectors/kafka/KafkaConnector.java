@@ -11,6 +11,7 @@ import dev.waterwheel.sql.connectors.Changes;
 import dev.waterwheel.sql.connectors.Formats;
 import dev.waterwheel.sql.connectors.Trait;
 import dev.waterwheel.sql.connectors.Writing;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 
@@ -51,6 +52,15 @@ public final class KafkaConnector extends TopicConnector {
     @Override
     public boolean lacksGroup(Map<String, String> options) {
         return findStart(options).equals("group-offsets") && !options.containsKey("properties.group.id");
+    }
+
+    @Override
+    public Map<String, String> addStart(Map<String, String> table) {
+        Map<String, String> options = new HashMap<>(table);
+        if (lacksGroup(table)) {
+            options.put("scan.startup.mode", "earliest-offset");
+        }
+        return options;
     }
 
     @Override

@@ -13,7 +13,9 @@ import dev.waterwheel.sql.connectors.SinkConnector;
 import dev.waterwheel.sql.connectors.SourceConnector;
 import dev.waterwheel.sql.connectors.Tally;
 import dev.waterwheel.sql.connectors.Trait;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -107,6 +109,19 @@ abstract class TopicConnector extends NamedConnector implements SourceConnector,
         options.put("properties.commit.offsets.on.checkpoint", "false");
         options.put("properties.allow.auto.create.topics", "false");
         return options;
+    }
+
+    /** The question has the prefix of the format's options, and the ids of schemas. */
+    @Override
+    public List<List<String>> askColumns(Map<String, String> options, String question, Duration limit)
+            throws IOException {
+        String[] words = question.split(" ");
+        SchemaRegistry registry = new SchemaRegistry(options, words[0], limit);
+        List<List<String>> schemas = new ArrayList<>();
+        for (int i = 1; i < words.length; i++) {
+            schemas.add(List.of(registry.readSchema(Long.parseLong(words[i]))));
+        }
+        return schemas;
     }
 
     @Override

@@ -8,9 +8,11 @@ import dev.waterwheel.sql.connectors.cdc.CaptureConnector;
 import dev.waterwheel.sql.connectors.cdc.CaptureOptions;
 import dev.waterwheel.sql.connectors.jdbc.DatabaseServer;
 import dev.waterwheel.sql.connectors.jdbc.Dialect;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -31,6 +33,13 @@ public final class MySqlConnector extends CaptureConnector {
     @Override
     public Server findServer(Map<String, String> options) {
         return new DatabaseServer(options, Dialect.MYSQL.makeUrl(options, ""), MySqlConnector::askLog);
+    }
+
+    @Override
+    public List<List<String>> askColumns(Map<String, String> options, String question, Duration limit)
+            throws IOException {
+        return new DatabaseServer(options, Dialect.MYSQL.makeUrl(options, ""), null)
+                .askColumns("", (database, table) -> MySqlNeeds.captures(options, database, table), limit);
     }
 
     private static List<Finding> askLog(Connection connection, List<UsedTable> sources) throws SQLException {

@@ -41,10 +41,13 @@ final class MySqlNeeds {
     }
 
     static boolean captures(UsedTable source, Table table) {
-        String databases = source.options.getOrDefault(DATABASE, "");
-        String tables = databases + "\\." + source.options.getOrDefault(TABLE, "");
-        return CaptureOptions.matches(databases, table.database)
-                && CaptureOptions.matches(tables, table.database + "." + table.name);
+        return captures(source.options, table.database, table.name);
+    }
+
+    static boolean captures(Map<String, String> options, String database, String table) {
+        String databases = options.getOrDefault(DATABASE, "");
+        String tables = databases + "\\." + options.getOrDefault(TABLE, "");
+        return CaptureOptions.matches(databases, database) && CaptureOptions.matches(tables, database + "." + table);
     }
 
     private void checkLog(UsedTable source) {

@@ -53,8 +53,11 @@ final class PostgresCapture {
     }
 
     boolean includes(PostgresFacts.Table table) {
-        return CaptureOptions.matches(schemas, table.schema)
-                && CaptureOptions.matches(tables, table.schema + "." + table.name);
+        return includes(table.schema, table.name);
+    }
+
+    boolean includes(String schema, String table) {
+        return CaptureOptions.matches(schemas, schema) && CaptureOptions.matches(tables, schema + "." + table);
     }
 
     boolean usesPublication() {

@@ -7,6 +7,8 @@ import dev.waterwheel.sql.connectors.cdc.CaptureConnector;
 import dev.waterwheel.sql.connectors.cdc.CaptureOptions;
 import dev.waterwheel.sql.connectors.jdbc.DatabaseServer;
 import dev.waterwheel.sql.connectors.jdbc.Dialect;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,13 @@ public final class PostgresConnector extends CaptureConnector {
                 options,
                 Dialect.POSTGRESQL.makeUrl(options, options.getOrDefault("database-name", "")),
                 (connection, tables) -> PostgresNeeds.judge(PostgresFacts.ask(connection), tables));
+    }
+
+    @Override
+    public List<List<String>> askColumns(Map<String, String> options, String question, Duration limit)
+            throws IOException {
+        String url = Dialect.POSTGRESQL.makeUrl(options, options.getOrDefault("database-name", ""));
+        return new DatabaseServer(options, url, null).askColumns("", new PostgresCapture(options)::includes, limit);
     }
 
     /** Debezium's own source saves an offset with its first row. The incremental source saves nothing before it has its slot. */

@@ -1,0 +1,1 @@
+resources: [revenue.yaml, customers.yaml, nightly.yaml]

@@ -1,0 +1,1 @@
+CREATE TEMPORARY FUNCTION mask_email AS 'com.example.MaskEmail';
