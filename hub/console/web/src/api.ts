@@ -5,6 +5,7 @@ import { JobActionService } from "./gen/waterwheel/admin/v1/action_pb";
 import { ClusterService, JobService, RecoveryService, TenantService } from "./gen/waterwheel/admin/v1/admin_pb";
 import { AuditService } from "./gen/waterwheel/admin/v1/audit_pb";
 import { DeletedJobService } from "./gen/waterwheel/admin/v1/deleted_pb";
+import { DiscoverService } from "./gen/waterwheel/admin/v1/discover_pb";
 import { FindingService } from "./gen/waterwheel/admin/v1/finding_pb";
 import { FleetService } from "./gen/waterwheel/admin/v1/fleet_pb";
 import { GraphService } from "./gen/waterwheel/admin/v1/graph_pb";
@@ -17,6 +18,7 @@ import { RequestService } from "./gen/waterwheel/admin/v1/request_pb";
 import { RoleService } from "./gen/waterwheel/admin/v1/role_pb";
 import { RolloutService } from "./gen/waterwheel/admin/v1/rollout_pb";
 import { SecretService } from "./gen/waterwheel/admin/v1/secret_pb";
+import { SeekService } from "./gen/waterwheel/admin/v1/seek_pb";
 import { StateChangeService } from "./gen/waterwheel/admin/v1/state_change_pb";
 import { TryService } from "./gen/waterwheel/admin/v1/try_pb";
 import { UploadService } from "./gen/waterwheel/admin/v1/upload_pb";
@@ -61,6 +63,7 @@ export const api = {
   audit: createClient(AuditService, transport),
   clusters: createClient(ClusterService, transport),
   deleted: createClient(DeletedJobService, transport),
+  discover: createClient(DiscoverService, transport),
   findings: createClient(FindingService, transport),
   fleet: createClient(FleetService, transport),
   graphs: createClient(GraphService, transport),
@@ -75,6 +78,7 @@ export const api = {
   roles: createClient(RoleService, transport),
   rollouts: createClient(RolloutService, transport),
   secrets: createClient(SecretService, transport),
+  seeks: createClient(SeekService, transport),
   stateChanges: createClient(StateChangeService, transport),
   tenants: createClient(TenantService, transport),
   tries: createClient(TryService, transport),

@@ -5,7 +5,6 @@ import { caller } from "./format";
 import type { WhoAmIResponse } from "./gen/waterwheel/admin/v1/access_pb";
 import { useLoad } from "./live";
 import { Access, grantText } from "./pages/access";
-import { Change } from "./pages/change";
 import { ClusterPage } from "./pages/cluster";
 import { Clusters } from "./pages/clusters";
 import { DeletedJobs } from "./pages/deleted";
@@ -14,11 +13,11 @@ import { Jobs } from "./pages/jobs";
 import { Overview } from "./pages/overview";
 import { Rollouts } from "./pages/rollouts";
 import { Secrets } from "./pages/secrets";
-import { Button, Card, Copyable, Empty, Head, Loading, Notice, Problem, Sentence } from "./parts/basics";
+import { Button, Card, Copyable, Empty, Head, Loading, Notice, Problem, Sentence, Show } from "./parts/basics";
 import { dialog, Overlays, tell } from "./parts/dialog";
 import { Jump } from "./parts/jump";
 import { drawOnlyPrintableText } from "./printable";
-import { useAddress } from "./route";
+import { type JobId, useAddress } from "./route";
 import { useStore } from "./store";
 import { theme, toggleTheme } from "./theme";
 
@@ -34,6 +33,12 @@ const pages = [
 
 const jump = () => dialog.set(<Jump pages={may("operator") ? [...pages, { title: "New job", path: "/new" }] : pages} />);
 
+/** The first page does not wait for the code of the editor's page. */
+function ChangePage({ id }: { id?: JobId }) {
+  const code = useLoad([], () => import("./pages/change"));
+  return <Show of={code}>{({ Change }) => <Change id={id} />}</Show>;
+}
+
 function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
   const [error] = useErrorBoundary();
   if (error) return <Problem error={`This page cannot be shown. Load it again. (${messageOf(error)})`} />;
@@ -45,10 +50,10 @@ function Page({ path, me }: { path: string; me: WhoAmIResponse }) {
   if (page === "deleted") return <DeletedJobs />;
   if (page === "rollouts") return <Rollouts />;
   if (page === "secrets") return <Secrets />;
-  if (page === "new") return <Change />;
+  if (page === "new") return <ChangePage />;
   if (page === "jobs" && !tenant) return <Jobs />;
   if (page === "jobs" && tenant && name)
-    return tab === "change" ? <Change id={{ tenant, name }} /> : <JobPage id={{ tenant, name }} tab={tab} />;
+    return tab === "change" ? <ChangePage id={{ tenant, name }} /> : <JobPage id={{ tenant, name }} tab={tab} />;
   return (
     <>
       <Head title="Not found" />
@@ -126,7 +131,7 @@ function Shell({ me }: { me: WhoAmIResponse }) {
           </div>
         </footer>
       </nav>
-      <main id="main" class={away && "away"}>
+      <main id="main" tabIndex={-1} class={away && "away"}>
         {away && (
           <Notice tone="warn">
             <strong>The hub has not answered since {away.toLocaleTimeString()}.</strong> This page may be out of date, and tries again. Jobs

@@ -5,12 +5,15 @@ import { api, may } from "../api";
 import type { ManifestFault } from "../gen/waterwheel/admin/v1/manifest_pb";
 import { pause, useLoad } from "../live";
 import { Badge, Button, Card, Empty, Head, Loading, Problem, Sentence, Show } from "../parts/basics";
-import { dialog, tell } from "../parts/dialog";
+import { Ask, dialog, tell } from "../parts/dialog";
+import { Discovery, useDiscover } from "../parts/discover";
 import { FaultNotice } from "../parts/fault";
-import { Preview, Verdict } from "../parts/preview";
+import { CheckAnswer, Preview, Verdict } from "../parts/preview";
+import { Points, type Way } from "../parts/stateverdict";
 import { Try, useTry } from "../parts/try";
 import { UploadJar } from "../parts/upload";
 import { go, idOf, type JobId, jobPath, useAddress } from "../route";
+import { withSpecField } from "../specfield";
 import { Crumbs } from "./job";
 
 interface Text {
@@ -124,7 +127,32 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
   const [manifest, setManifest] = useState<Text>(() => JSON.parse(sessionStorage.getItem(draft) ?? "null") ?? base);
   const [call, setCall] = useState<{ busy?: boolean; error?: unknown; faults?: ManifestFault[] }>({});
   const [looks, setLooks] = useState(0);
-  const [uploads, setUploads] = useState(0); // the editor takes a text only when it is new
+  const [rewrites, setRewrites] = useState({ yaml: 0, sql: 0 }); // an editor takes a text only when it is new
+  const latest = useRef(manifest);
+  latest.current = manifest;
+  const edit = (language: "yaml" | "sql") => (text: string) => {
+    setManifest((last) => ({ ...last, [language]: text }));
+    setCall({});
+  };
+  const rewrite = (language: "yaml" | "sql") => (text: string) => {
+    edit(language)(text);
+    setRewrites((last) => ({ ...last, [language]: last[language] + 1 }));
+  };
+  /** Returns the text with the connectors that its tables need, and puts them into the editor. */
+  const addConnectors = async (): Promise<Text> => {
+    const text = latest.current;
+    const { connectors } = await api.manifests.previewManifest({ tenant: id?.tenant, manifest: text }).catch(() => ({ connectors: [] }));
+    if (connectors.length === 0 || latest.current.yaml !== text.yaml) return text;
+    const yaml = withSpecField(text.yaml, "connectors", connectors);
+    rewrite("yaml")(yaml);
+    tell(`The manifest names these connectors now: ${connectors.join(", ")}.`);
+    return { ...text, yaml };
+  };
+  const takeColumns = (before: string, after: string) => {
+    if (latest.current.sql !== before) throw new Error("You have changed the SQL meanwhile. Have the columns written again.");
+    rewrite("sql")(after);
+  };
+  const discovery = useDiscover(addConnectors, takeColumns, id?.tenant);
   const review = useRef<HTMLDivElement>(null);
   const showReview = () => {
     review.current?.focus();
@@ -149,7 +177,7 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
     return () => clearInterval(timer);
   }, [checking]);
   const faults = call.faults?.length ? call.faults : (answer?.faults ?? noFaults);
-  const tries = useTry(manifest, id?.tenant);
+  const tries = useTry(manifest, addConnectors, id?.tenant);
   const triedFaults = tries.isOfThisText ? tries.run?.faults : undefined;
   const marked = useMemo(() => [...faults, ...(triedFaults ?? [])], [faults, triedFaults]);
   const hasSqlEditor = !!(base.sql || manifest.sql);
@@ -160,33 +188,44 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
   const error = call.error ?? preview.error;
   const nameIsTaken = !id && !!error && ConnectError.from(error).code === Code.Aborted;
   const canCheck = current && current.checkState !== "NotNeeded" && !current.checkUnavailable && !checking;
-  const edit = (language: "yaml" | "sql") => (text: string) => {
-    setManifest((last) => ({ ...last, [language]: text }));
-    setCall({});
-  };
-  const uploaded = (yaml: string) => {
-    edit("yaml")(yaml);
-    setUploads((n) => n + 1);
-  };
-  const upload = () => dialog.set(<UploadJar tenant={id?.tenant} yaml={manifest.yaml} hasSql={!!manifest.sql} done={uploaded} />);
+  const upload = () => dialog.set(<UploadJar tenant={id?.tenant} yaml={manifest.yaml} hasSql={!!manifest.sql} done={rewrite("yaml")} />);
   const attempt = (work: () => Promise<typeof call>) => async () => {
     setCall({ busy: true });
     setCall(await work().catch((error: unknown) => ({ error })));
   };
   const check = attempt(async () => {
-    const { faults } = await api.manifests.checkManifest({ ...request, anyJob: true });
+    const { faults } = await api.manifests.checkManifest({ ...request, manifest: await addConnectors(), anyJob: true });
     setLooks((n) => n + 1);
     return { faults };
   });
-  const apply = attempt(async () => {
-    const { faults, applied } = await api.manifests.applyManifest(request);
+  const applyText = async (text: Text) => {
+    const { faults, applied } = await api.manifests.applyManifest({ ...request, manifest: text });
+    const done = applied?.job && [`${idOf(applied.job).name} is ${applied.result}.`, ...applied.notes].join(" ");
     if (applied?.job) {
       sessionStorage.removeItem(draft);
-      tell([`${idOf(applied.job).name} is ${applied.result}.`, ...applied.notes].join(" "));
       go(jobPath(idOf(applied.job)));
     }
+    return { faults, done };
+  };
+  const apply = attempt(async () => {
+    const { faults, done } = await applyText(await addConnectors());
+    if (done) tell(done);
     return { faults };
   });
+  const applyWith = (way: Way) => {
+    const run = async () => {
+      const { faults, done } = await applyText({ ...manifest, yaml: withSpecField(manifest.yaml, "stateChange", way.change) });
+      if (!done) throw new Error(faults.map((f) => f.message).join("\n"));
+      return done;
+    };
+    dialog.set(
+      <Ask title={`${way.title}: ${answer?.name}`} verb="Apply the change" danger run={run}>
+        <Points of={way.points} />
+        <p class="muted">The spec gets a stateChange, which allows this one change and no later one.</p>
+      </Ask>,
+    );
+  };
+  const failedCheck = current?.checkState === "NotPassed" && !other ? current.check : undefined;
   const verdict = faults.length > 0 ? <Badge tone="bad">Refused</Badge> : current && !other && <Verdict of={current} />;
   const rows = (canTry || tries.run) && <Try {...tries} />;
   const hasWrongManifest = nameIsTaken || marked.some((f) => f.source !== "sql");
@@ -199,6 +238,9 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
             tools={
               <>
                 {verdict}
+                <Button kind="small" disabled={!!discovery.search.waiting} onClick={discovery.start}>
+                  Write the columns
+                </Button>
                 <Button kind="small" onClick={showReview}>
                   Review ↓
                 </Button>
@@ -206,16 +248,24 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
             }
           >
             <div class="statements">
-              <Editor language="sql" label="SQL" text={manifest.sql} onChange={edit("sql")} {...ofEditors} />
+              <Editor key={rewrites.sql} language="sql" label="SQL" text={manifest.sql} onChange={edit("sql")} {...ofEditors} />
             </div>
+            <Discovery search={discovery.search} />
           </Card>
           {rows}
         </>
       )}
+      {failedCheck && (
+        <Card title="What the check has found" tools={verdict}>
+          <div class="stack pad">
+            <CheckAnswer of={failedCheck} take={applyWith} />
+          </div>
+        </Card>
+      )}
       <div class={hasSqlEditor ? "split review" : "split"} ref={review} tabIndex={-1}>
         <div class="stack">
           <ManifestCard canFold={hasSqlEditor} isWrong={hasWrongManifest} name={answer?.name} upload={upload}>
-            <Editor key={uploads} language="yaml" label="Manifest" text={manifest.yaml} onChange={edit("yaml")} {...ofEditors} />
+            <Editor key={rewrites.yaml} language="yaml" label="Manifest" text={manifest.yaml} onChange={edit("yaml")} {...ofEditors} />
           </ManifestCard>
           {!hasSqlEditor && rows}
         </div>
@@ -232,7 +282,7 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
             )}
             {answer?.preview && !preview.error && faults.length === 0 && (
               <div class={current ? "stack" : "stack outdated"}>
-                <Preview of={answer.preview} />
+                <Preview of={answer.preview} isToldApart={!!failedCheck} />
               </div>
             )}
             {current?.checkState === "NotChecked" && current.checkUnavailable && (
@@ -241,7 +291,11 @@ function Form({ id, base, draft, discard, Editor }: FormProps) {
               </p>
             )}
             <footer class="row">
-              <Button kind="primary" disabled={!ready || (answer?.preview?.result === "unchanged" && !edited)} onClick={apply}>
+              <Button
+                kind={failedCheck ? "" : "primary"}
+                disabled={!ready || (answer?.preview?.result === "unchanged" && !edited)}
+                onClick={apply}
+              >
                 {id ? "Apply" : "Create job"}
               </Button>
               <Button disabled={!ready || !canCheck} onClick={check}>

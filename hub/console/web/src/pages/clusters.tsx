@@ -66,7 +66,7 @@ function Row({ cluster: c }: { cluster: Cluster }) {
       <th scope="row">
         <ClusterLink name={c.name} />
         <div class="sub">
-          {c.tenants.join(", ") || "no tenants"} <Labels of={c.labels} />
+          {c.tenants.join(", ") || "all tenants"} <Labels of={c.labels} />
         </div>
       </th>
       <td class="state">

@@ -9,7 +9,10 @@ import { Badge, Button, Copyable, Input, Notice, Problem, Select, Sentence, Show
 import { Evacuate, Invite } from "./clusterdialogs";
 import { Ask, act, dialog, Modal } from "./dialog";
 import { Effects, Outcome, Preview } from "./preview";
+import { Skip } from "./seek";
+import { SetSecret } from "./setsecret";
 import { Points } from "./stateverdict";
+import { Unclear } from "./unclear";
 
 interface Verb {
   danger?: boolean;
@@ -198,7 +201,15 @@ function clickOf(job: Job, r: Remedy): () => unknown {
       if (r.stateChange?.state === "replay") return () => dialog.set(<Replay id={id} remedy={r} />);
       return confirmed(() => api.stateChanges.allowStateChange({ ...id, stateChange: r.stateChange }));
     case "set-secret":
-      return () => go(`/secrets?tenant=${encodeURIComponent(id.tenant)}`);
+      return () => dialog.set(<SetSecret tenant={id.tenant} named={r.secret} advice={r.warning} />);
+    case "seek":
+      return () => dialog.set(<Skip id={id} remedy={r} />);
+    case "delete-unsaved":
+      return confirmed(() => api.jobs.deleteJob({ ...id, policy: "cancel" }));
+    case "skip-cluster":
+      return confirmed(() => api.recovery.skipCluster({ name: r.cluster }));
+    case "list-unclear":
+      return () => dialog.set(<Unclear />);
     case "acknowledge":
       return confirmed(() => api.findings.acknowledgeSkippedRows(id));
     case "resume":
@@ -222,6 +233,7 @@ function clickOf(job: Job, r: Remedy): () => unknown {
   return () => dialog.set(<CommandOf remedy={r} />);
 }
 
+/** For an action of a newer hub than this page. */
 function CommandOf({ remedy }: { remedy: Remedy }) {
   return (
     <Modal label={remedy.title}>

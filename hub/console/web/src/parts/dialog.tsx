@@ -36,12 +36,27 @@ export function Overlays() {
   );
 }
 
+/** The change can remove the button that asked for it, now or when the page has its result. The page's content gets the focus then. */
+function returnFocus(opener: Element | null) {
+  const main = document.getElementById("main");
+  if (!(opener instanceof HTMLElement) || !main) return;
+  const followRemoval = () => {
+    if (opener.isConnected) return;
+    watch.disconnect();
+    if (document.activeElement === document.body) main.focus({ preventScroll: true });
+  };
+  const watch = new MutationObserver(followRemoval);
+  watch.observe(main, { childList: true, subtree: true });
+  opener.focus();
+  followRemoval();
+}
+
 export function Modal({ label, children }: { label: string; children: ComponentChildren }) {
   const element = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
     const opener = document.activeElement;
     element.current?.showModal();
-    return () => void setTimeout(() => opener instanceof HTMLElement && !dialog.value && opener.focus());
+    return () => void setTimeout(() => dialog.value || returnFocus(opener));
   }, []);
   return (
     <dialog ref={element} aria-label={label} onClose={() => dialog.set(undefined)}>

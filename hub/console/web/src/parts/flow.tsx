@@ -18,7 +18,8 @@ function watermarkOf({ watermark }: Step, { sampledAt }: Graph): string {
 
 const inputsOf = (step: Step, { steps }: Graph) => step.inputs.map((i) => steps[i]?.title).join(", ");
 
-const kindOf = (step: Step) => [step.kind !== "Step" && step.kind, step.line > 0 && `line ${step.line}`].filter(Boolean).join(", ");
+const kindOf = (step: Step) =>
+  [step.kind !== "Step" && step.kind, step.place || (step.line > 0 && `line ${step.line}`)].filter(Boolean).join(", ");
 
 /** The lines of a box below its title and rate. */
 function factsOf(step: Step, graph: Graph): [string, string][] {
@@ -124,7 +125,7 @@ export function Flow({ job }: { job: Job }) {
             <li key={i} class="row">
               <FindingBadge of={f} />
               <samp class="path">
-                {[f.line > 0 && `line ${f.line}`, f.table && `table ${f.table}`, f.operator].filter(Boolean).join(", ")}
+                {[f.place || (f.line > 0 && `line ${f.line}`), f.table && `table ${f.table}`, f.operator].filter(Boolean).join(", ")}
               </samp>
               <span class="muted">
                 began <Ago at={f.since} />

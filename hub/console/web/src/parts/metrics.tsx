@@ -9,6 +9,8 @@ import { idOf } from "../route";
 import { Ago, Card, ClusterLink, Empty, Facts, Show } from "./basics";
 import type { Props as ChartProps } from "./chart";
 
+const afterRestart = "The hub keeps these figures in memory, so they begin anew when it restarts.";
+
 const restartsOf = (f: Figures) => (f.restarts < 0 && f.newRestarts === 0 ? -1 : f.newRestarts);
 
 /** Before its first checkpoint Flink reports a size and a duration of 0. */
@@ -61,7 +63,7 @@ export function Charts({ job, marks }: { job: Job; marks: ChartProps["marks"] })
         {({ Chart }) =>
           charts.length === 0 ? (
             <Empty title="No metrics yet">
-              <p>The agent measures a job while it runs.</p>
+              <p>The agent measures a job while it runs. {afterRestart}</p>
             </Empty>
           ) : (
             <div class="charts">
@@ -72,6 +74,7 @@ export function Charts({ job, marks }: { job: Job; marks: ChartProps["marks"] })
           )
         }
       </Show>
+      {charts.length > 0 && <p class="pad sub">{afterRestart}</p>}
     </Card>
   );
 }

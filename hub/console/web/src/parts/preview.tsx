@@ -3,7 +3,7 @@ import type { PreviewJobResponse } from "../gen/waterwheel/admin/v1/admin_pb";
 import type { SpecCheck } from "../gen/waterwheel/flink/v1/job_pb";
 import { Badge, Notice, Sentence } from "./basics";
 import { Quote } from "./cause";
-import { Points, StateList, WaysOn } from "./stateverdict";
+import { Points, StateList, type Way, WaysOn } from "./stateverdict";
 
 /** Of a longer diff only so many lines are drawn. */
 const mostLines = 2000;
@@ -75,15 +75,26 @@ export function Verdict({ of }: { of: PreviewJobResponse }) {
 }
 
 /** An older agent has only prose. */
-function CheckAnswer({ of }: { of: SpecCheck }) {
+export function CheckAnswer({ of, take }: { of: SpecCheck; take?: (way: Way) => void }) {
   const { verdict, refusedChange: refused } = of;
-  if (!verdict?.parts.length) return <Quote from="The cluster's check">{[of.message, of.report].filter(Boolean).join("\n\n")}</Quote>;
   const hasWays = refused && (refused.replay || refused.replayLoses || refused.empty || refused.keep);
+  if (!verdict?.parts.length) {
+    return (
+      <>
+        <Quote from="The cluster's check">{[of.message, of.report].filter(Boolean).join("\n\n")}</Quote>
+        {hasWays && take && <WaysOn of={refused} replayNotes={refused.replayNotes ? [refused.replayNotes] : []} take={take} />}
+      </>
+    );
+  }
   const offersReplay = of.passed && verdict.replayNotes.length > 0 && verdict.parts.every((part) => part.outcome !== "Replays");
   return (
     <>
       <StateList of={verdict} />
-      {hasWays ? <WaysOn of={refused} replayNotes={verdict.replayNotes} /> : <Quote from="The cluster's check">{of.message}</Quote>}
+      {hasWays ? (
+        <WaysOn of={refused} replayNotes={verdict.replayNotes} take={take} />
+      ) : (
+        <Quote from="The cluster's check">{of.message}</Quote>
+      )}
       {offersReplay && (
         <div>
           <strong>If you replay</strong>
@@ -94,9 +105,10 @@ function CheckAnswer({ of }: { of: SpecCheck }) {
   );
 }
 
-/** What a change does: the warnings, what the cluster said, and the rest. */
-export function Outcome({ of }: { of: PreviewJobResponse }) {
+/** What a change does: the warnings, what the cluster said, and the rest. With `isToldApart`, the page shows a failed check elsewhere. */
+export function Outcome({ of, isToldApart }: { of: PreviewJobResponse; isToldApart?: boolean }) {
   const { check } = of;
+  if (isToldApart) return <Notice tone="bad">The check has not passed, so the cluster would refuse this version as it is.</Notice>;
   const bad = of.action === "Refuse" || of.checkState === "NotPassed";
   return (
     <div class="stack">
@@ -114,12 +126,12 @@ export function Outcome({ of }: { of: PreviewJobResponse }) {
   );
 }
 
-export function Preview({ of }: { of?: PreviewJobResponse }) {
+export function Preview({ of, isToldApart }: { of?: PreviewJobResponse; isToldApart?: boolean }) {
   if (!of || of.result === "unchanged") return <p class="muted">Nothing changes.</p>;
   return (
     <>
       {of.result === "configured" && <Changes of={of.changes} />}
-      <Outcome of={of} />
+      <Outcome of={of} isToldApart={isToldApart} />
     </>
   );
 }

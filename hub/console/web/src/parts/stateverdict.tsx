@@ -1,6 +1,6 @@
 import type { RefusedChange } from "../gen/waterwheel/flink/v1/job_pb";
 import type { PartVerdict, StateVerdict } from "../gen/waterwheel/flink/v1/verdict_pb";
-import { Badge } from "./basics";
+import { Badge, Button } from "./basics";
 
 const outcomes = {
   New: ["idle", "Starts empty"],
@@ -16,7 +16,8 @@ const results: Record<string, string> = {
   FromNowOn: "right only from now on",
 };
 
-function placeOf({ lines, removed }: PartVerdict) {
+function placeOf({ lines, removed, places }: PartVerdict) {
+  if (places.length > 0) return places.join(", ");
   return `${removed ? "former " : ""}${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")}`;
 }
 
@@ -90,33 +91,55 @@ export function Points({ of }: { of: string[] }) {
   );
 }
 
-/** The values of spec.stateChange that allow a refused change, the best one first. */
-export function WaysOn({ of, replayNotes }: { of: RefusedChange; replayNotes: string[] }) {
-  const value = (state: string) => `stateChange: {id: "${of.id}", state: ${state}}`;
+/** One way to allow a refused change. */
+export interface Way {
+  title: string;
+  /** For spec.stateChange. */
+  change: { id: string; state: string; loseHistory?: string };
+  points: string[];
+}
+
+/** For a manifest that is kept elsewhere. */
+const lineOf = ({ change: { id, state, loseHistory } }: Way) =>
+  `stateChange: {id: "${id}", state: ${state}${loseHistory ? `, loseHistory: ${JSON.stringify(loseHistory)}` : ""}}`;
+
+function listWays(of: RefusedChange, replayNotes: string[]): Way[] {
   const totals = "Totals begin at zero and overwrite the table, while sources of appended rows keep their position";
-  const ways = [
-    { isOffered: of.replay, title: "Replay the sources", value: value("replay"), points: replayNotes },
-    {
-      isOffered: !!of.replayLoses,
+  const { id } = of;
+  const ways: (Way | false)[] = [
+    of.replay && { title: "Replay the sources", change: { id, state: "replay" }, points: replayNotes },
+    !!of.replayLoses && {
       title: "Replay and lose history",
-      value: value(`replay, loseHistory: ${JSON.stringify(of.replayLoses)}`),
+      change: { id, state: "replay", loseHistory: of.replayLoses },
       points: replayNotes,
     },
-    { isOffered: of.empty, title: "Let operators start empty", value: value("empty"), points: of.sql ? [totals] : [] },
-    { isOffered: of.keep, title: "Keep the state anyway", value: value("keep"), points: ["Results can be wrong, without any error"] },
+    of.empty && { title: "Let operators start empty", change: { id, state: "empty" }, points: of.sql ? [totals] : [] },
+    of.keep && { title: "Keep the state anyway", change: { id, state: "keep" }, points: ["Results can be wrong, without any error"] },
   ];
+  return ways.filter((way) => !!way);
+}
+
+/** The ways to allow a refused change, the best one first. Without `take`, it shows the line for the spec. */
+export function WaysOn({ of, replayNotes, take }: { of: RefusedChange; replayNotes: string[]; take?: (way: Way) => void }) {
   return (
     <div class="stack ways">
-      <p>To go on, change the {of.sql ? "SQL" : "program"}, or add one of these lines to the spec.</p>
-      {ways
-        .filter((way) => way.isOffered)
-        .map((way) => (
-          <div key={way.value}>
+      <p>
+        To go on, change the {of.sql ? "SQL" : "program"}, or{" "}
+        {take ? "apply it in one of these ways" : "add one of these lines to the spec"}.
+      </p>
+      {listWays(of, replayNotes).map((way, i) => (
+        <div key={way.title}>
+          {take ? (
+            <Button kind={i === 0 && way.change.state === "replay" ? "primary" : ""} onClick={() => take(way)}>
+              {way.title}
+            </Button>
+          ) : (
             <strong>{way.title}</strong>
-            <pre tabIndex={0}>{way.value}</pre>
-            <Points of={way.points} />
-          </div>
-        ))}
+          )}
+          <pre tabIndex={0}>{lineOf(way)}</pre>
+          <Points of={way.points} />
+        </div>
+      ))}
     </div>
   );
 }

@@ -25,8 +25,8 @@ interface Run {
 const rowLimits: Record<string, number> = { "100": 100, "1,000": 1000 };
 const timeLimits: Record<string, bigint> = { "30 s": 30n, "2 min": 120n, "5 min": 300n };
 
-/** The tries of an editor's text, one at a time. */
-export function useTry(manifest: Text, tenant?: string) {
+/** The tries of an editor's text, one at a time. `prepare` can complete the text first. */
+export function useTry(manifest: Text, prepare: () => Promise<Text>, tenant?: string) {
   const [options, setOptions] = useState({ query: "", rows: "100", time: "30 s" });
   const [run, setRun] = useState<Run>();
   const stream = useRef<AbortController | undefined>(undefined);
@@ -37,10 +37,12 @@ export function useTry(manifest: Text, tenant?: string) {
     const { signal } = stream.current;
     const show = (next: Partial<Run>) => signal.aborted || setRun((last) => last && { ...last, ...next });
     const query = options.query.trim() && options.query;
-    const request = { tenant, manifest, query, rows: rowLimits[options.rows], time: { seconds: timeLimits[options.time] } };
+    const request = { tenant, query, rows: rowLimits[options.rows], time: { seconds: timeLimits[options.time] } };
     setRun({ of: manifest, isOpen: true });
     try {
-      for await (const { progress, faults } of api.tries.tryManifest(request, { signal })) {
+      const of = await prepare();
+      show({ of });
+      for await (const { progress, faults } of api.tries.tryManifest({ ...request, manifest: of }, { signal })) {
         if (progress) show({ progress });
         if (faults.length > 0) show({ faults });
       }

@@ -1,0 +1,1 @@
+import{a as o}from"./chunk-7VRTP5XY.js";var c=matchMedia("(prefers-color-scheme: dark)"),e=()=>localStorage.getItem("theme")??(c.matches?"dark":"light"),m=new o(e());function t(){document.documentElement.style.colorScheme=e(),m.set(e())}function n(){localStorage.setItem("theme",e()==="dark"?"light":"dark"),t()}c.addEventListener("change",t);t();export{m as a,n as b};
