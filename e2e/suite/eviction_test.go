@@ -65,6 +65,20 @@ func TestNodesDrainReplacesTheRunWithASavepoint(t *testing.T) {
 	job.CheckLedger(t)
 }
 
+func TestNodesDrainDuringARest(t *testing.T) {
+	job := newQuietJob(t)
+	node := startOnOneWorker(t, job.Job)
+	job.copiesARow(t)
+	job.WaitRest(t, restInterval)
+	began := time.Now()
+	drainWithinGrace(t, node)
+	job.WaitNewRun(t)
+	t.Logf("the next run works %s after the drain began", time.Since(began).Round(time.Second))
+	job.CheckFromSavepoint(t)
+	job.copiesARow(t)
+	checkNoFailure(t, job.env, job.Job)
+}
+
 // Without an agent, Flink's own pods take over, and Flink has no exception to count.
 func TestNodesDrainWithoutTheAgent(t *testing.T) {
 	env := setup(t)

@@ -91,7 +91,9 @@ public final class RestSetup {
         if (sinks.limits.contains(Sinks.UNKNOWN) || !readWriters(graph, sinks.destinations.keySet())) {
             return Optional.of("sink");
         }
-        readCommitters(graph, sinks.destinations.keySet());
+        Set<StreamNode> writers = new HashSet<>(sinks.destinations.keySet());
+        writers.addAll(sinks.repeatingNodes); // Kafka's sink has a committer without transactions too
+        readCommitters(graph, writers);
         return Optional.empty();
     }
 
