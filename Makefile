@@ -243,6 +243,7 @@ long-simulation:
 	@$(GOTEST) ./e2e/sim
 	go test -count=1 -v ./hub/internal/statemodel -run '^TestNoSequence' -length 6
 long-console: test-console
+	@$(MAKE) test-console-flink
 long-keycloak:
 	@go test -count=1 -tags keycloak -run Keycloak ./e2e/access
 long-ipv6:
@@ -331,6 +332,10 @@ test-console-quick:
 test-console: need-chromium $(WEB)/node_modules/.package-lock.json ## the console in headless Chromium; SHOTS=DIR saves a picture of each screen
 	@go build -o bin/console-world ./e2e/console
 	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(WEB)/test/console.test.mjs
+
+.PHONY: test-console-flink
+test-console-flink: build need-chromium $(WEB)/node_modules/.package-lock.json ## the console with real Flink and Kafka
+	SHOTS='$(abspath $(SHOTS))' node --test --test-reporter spec $(WEB)/test/flink.test.mjs
 
 .PHONY: console-picture
 console-picture: build need-chromium $(WEB)/node_modules/.package-lock.json ## take docs/console.png from jobs on real Flink

@@ -42,7 +42,7 @@ func TestKafkaReservationFollowsTheUse(t *testing.T) {
 	heal := kube.Partition(t, job.Spec.Cluster)
 	reserves(0.1)
 	heal()
-	describes("0.1 cores reserved, 0.")
+	describes("0.1 reserved, 0.")
 	t.Log(env.Run(t, "describe", "job", job.Name))
 
 	stop := kube.UseAllCores(t, job.Spec.Cluster, kube.Pod(t, job, framework.TaskManager))
@@ -50,7 +50,7 @@ func TestKafkaReservationFollowsTheUse(t *testing.T) {
 	in := broker.Produce(t, "in", 5000)
 	reserves(1)
 	stop()
-	describes("1 cores reserved")
+	describes(" 1 reserved")
 	in.Stop()
 	out.Check(t, in)
 

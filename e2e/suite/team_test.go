@@ -102,6 +102,8 @@ func TestKafkaTeamExample(t *testing.T) {
 	r.ends(t, 0, "waterwheel suspend revenue-staging --wait")
 	r.pullRequest(t, 2, otherSum, "**refused**", "revenue.sql:3, INSERT INTO revenue: cannot keep its state")
 
+	r.ends(t, 0, `waterwheel try "SELECT * FROM daily" -f <(waterwheel get job nightly-staging -o yaml)`, "62.54")
 	r.ends(t, 0, "waterwheel restart nightly-staging --until finished", "has finished")
 	r.ends(t, 1, "echo '{not json' | dev kafka write orders; waterwheel restart nightly-staging --until finished --timeout 5m", "not json")
+	r.ends(t, 0, "waterwheel seek nightly-staging --skip-failing --timeout 5m", "has finished")
 }

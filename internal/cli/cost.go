@@ -17,6 +17,6 @@ func (p *sheet) cost(s *flinkv1.JobStatus) {
 	if cores := s.GetFigures().GetUsedCores(); cores > 0 {
 		used = fmt.Sprintf("%.3f used", cores)
 	}
-	p.field("CPU", "%.4g cores reserved, %s", cost.GetReservedCores(), used)
+	p.field("CPU cores", "%.4g reserved, %s", cost.GetReservedCores(), used)
 	p.field("Memory", "%s reserved", place.Size(cost.GetReservedMemoryBytes()))
 }

@@ -24,6 +24,8 @@ func (s *seeking) tellOutcome(j *flinkv1.Job, request flink.Intent) (bool, error
 		return true, s.tellNextFailure(j, request)
 	case !isDone, isDown:
 		return false, nil
+	case st.GetState() == string(flink.Finished): // a batch job saves no snapshot
+		say(s.cmd, "job/%s has run with the seek, and has finished", s.name)
 	case !skips:
 		say(s.cmd, "job/%s has started with the seek, and has saved a snapshot", s.name)
 	case st.GetSkipping() == flink.SkipsPassed:

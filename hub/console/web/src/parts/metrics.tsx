@@ -109,9 +109,8 @@ function costFacts({ status }: Job): [string, ComponentChildren][] {
   const used = status?.figures?.usedCores ?? 0;
   const facts: [string, ComponentChildren][] = [];
   if (cost && cost.reservedCores > 0) {
-    const use = used > 0 ? `${used.toFixed(3)} used` : "use not known";
-    facts.push(["CPU", `${+cost.reservedCores.toFixed(3)} cores reserved, ${use}`]);
-    facts.push(["Memory", `${bytes(cost.reservedMemoryBytes)} reserved`]);
+    facts.push(["Cores reserved", +cost.reservedCores.toFixed(3)], ["Cores used", used > 0 ? used.toFixed(3) : "–"]);
+    facts.push(["Memory reserved", bytes(cost.reservedMemoryBytes)]);
   }
   if (cost && cost.storedBytes > 0) {
     facts.push(["Stored", bytes(cost.storedBytes)]);

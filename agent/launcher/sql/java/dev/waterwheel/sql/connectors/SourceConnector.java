@@ -55,8 +55,8 @@ public interface SourceConnector extends Connector {
         return null;
     }
 
-    /** Where can a query begin, if the table names no start? It returns the options with one. */
-    default Map<String, String> addStart(Map<String, String> options) {
+    /** Where can a query begin, and in batch mode end, if the table does not say? It returns the options with that. */
+    default Map<String, String> addBounds(Map<String, String> options, boolean isBatch) {
         return options;
     }
 

@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.flink.api.common.RuntimeExecutionMode;
 import org.apache.flink.configuration.Configuration;
+import org.apache.flink.configuration.ExecutionOptions;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.table.api.ValidationException;
 import org.apache.flink.table.catalog.ContextResolvedTable;
@@ -125,9 +127,10 @@ final class TryDetour extends Detour {
                     descriptions.computeIfAbsent(options, asked -> describe(connector, asked)),
                     table.getPhysicalRowDataType());
         }
+        boolean isBatch = table.getConfiguration().get(ExecutionOptions.RUNTIME_MODE) == RuntimeExecutionMode.BATCH;
         // A query can read a table that the job only writes.
         Map<String, String> harmless =
-                connector.makeHarmless(statement.does("show") ? connector.addStart(options) : options);
+                connector.makeHarmless(statement.does("show") ? connector.addBounds(options, isBatch) : options);
         if (harmless == null && !statement.readsRows()) {
             return new StandIn(table); // for a view, which may stay unused
         } else if (harmless == null) {

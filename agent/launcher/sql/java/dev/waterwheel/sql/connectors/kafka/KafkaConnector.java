@@ -55,10 +55,13 @@ public final class KafkaConnector extends TopicConnector {
     }
 
     @Override
-    public Map<String, String> addStart(Map<String, String> table) {
+    public Map<String, String> addBounds(Map<String, String> table, boolean isBatch) {
         Map<String, String> options = new HashMap<>(table);
         if (lacksGroup(table)) {
             options.put("scan.startup.mode", "earliest-offset");
+        }
+        if (isBatch) {
+            options.putIfAbsent("scan.bounded.mode", "latest-offset");
         }
         return options;
     }
