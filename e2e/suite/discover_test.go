@@ -46,7 +46,7 @@ func discovered(t *testing.T, env *framework.Env, connectors, options, query str
 		t.Errorf("the declaration cannot be read: %v\n%s", err, out)
 		return declaration
 	}
-	rows, _ := json.Marshal(tables[0].Rows) //nolint:errchkjson // they were read from JSON
+	rows, _ := json.Marshal(tables[0].Rows)
 	for _, want := range wanted {
 		if !strings.Contains(string(rows), want) {
 			t.Errorf("%s is not in the rows\n%s", want, rows)
@@ -117,7 +117,7 @@ func serveSchemas(t *testing.T) (url string) {
 		  {"name": "day", "type": {"type": "int", "logicalType": "date"}}, {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}}]}`,
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		_ = json.NewEncoder(w).Encode(map[string]string{"schema": schemas[r.URL.Path]}) //nolint:errchkjson // the reader tells
+		_ = json.NewEncoder(w).Encode(map[string]string{"schema": schemas[r.URL.Path]})
 	}))
 	t.Cleanup(server.Close)
 	return server.URL

@@ -18,10 +18,9 @@ import (
 	flinkv1 "github.com/waterwheel-io/waterwheel/proto/gen/waterwheel/flink/v1"
 )
 
-const (
-	asMarkdown   output = "markdown"
-	requireState        = "state"
-)
+const asMarkdown output = "markdown"
+
+const requireState = "state"
 
 // diffReport gathers the verdicts of one diff, for scripts and pull requests.
 type diffReport struct {

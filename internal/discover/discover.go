@@ -113,7 +113,7 @@ func (d discovery) read(columns string, options []sql.Option) (Sample, error) {
 		list = append(list, writeOption(o))
 	}
 	name := quoteName(d.Name)
-	return d.try(fmt.Sprintf("%sCREATE TEMPORARY TABLE %s (%s) WITH (%s); SELECT * FROM %[2]s",
+	return d.try(fmt.Sprintf("%sCREATE TEMPORARY TABLE %s (%s) WITH (%s); SELECT * FROM %[2]s", //nolint:unqueryvet // the columns are those just declared
 		strings.Repeat("\n", d.Line-1), name, columns, strings.Join(list, ", ")))
 }
 

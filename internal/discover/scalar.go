@@ -157,7 +157,12 @@ func (s *scalars) guess(readsT bool) guess {
 		return guess{typ: "TIME(0)"}
 	case localTime, utcTime, offsetTime, utcTime | offsetTime:
 		return s.guessTime(readsT)
+	default:
+		return s.guessText()
 	}
+}
+
+func (s *scalars) guessText() guess {
 	if s.kinds&plainText == 0 || s.kinds&number != 0 && s.quoted == 0 {
 		return guess{typ: "STRING", note: "has values of several types"}
 	}

@@ -55,14 +55,14 @@ func (s *schema) write(d sql.Declaration) string {
 	}
 	var entries []string
 	for _, c := range s.columns {
-		entry := ""
+		var entry strings.Builder
 		for _, note := range c.notes {
-			entry += "  -- " + note + "\n"
+			entry.WriteString("  -- " + note + "\n")
 		}
 		if c.typ == "" {
 			c.typ = "AS " + c.expression
 		}
-		entries = append(entries, entry+"  "+quoteName(c.name)+" "+c.typ)
+		entries = append(entries, entry.String()+"  "+quoteName(c.name)+" "+c.typ)
 	}
 	if len(s.key) > 0 {
 		entries = append(entries, "  PRIMARY KEY ("+quoteNames(s.key, ", ")+") NOT ENFORCED")

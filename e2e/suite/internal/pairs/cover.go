@@ -65,7 +65,7 @@ var Jobs = []Job{
 	{Name: "wide-python", Traits: slices.Concat([]Item{Python, Standby, RocksDB, LastState}, connectors), Events: []Item{Edit}},
 	{
 		Name: "quiet-sql", Traits: slices.Concat([]Item{SQL, Quiet, Delay, Standby, RocksDB}, appending, copySinks, []Item{ToUpserts, ToJDBC}),
-		Events: []Item{SkipRecord, Seek, Replay, Edit, Rescale, Rollback, Suspension, Move, Failover, Undelete, Kill, Export},
+		Events: []Item{SkipRecord, Seek, Edit, Rescale, Rollback, Suspension, Move, Failover, Undelete, Replay, Kill, Export},
 	},
 	{Name: "quiet-jar", Traits: slices.Concat([]Item{Jar, Quiet, Shared, LastState, FromChanges, FromUpserts}, onKafka), Events: []Item{Edit}},
 	{Name: "quiet-python", Traits: slices.Concat([]Item{Python, Quiet, Cold}, onKafka), Events: []Item{Edit}},
