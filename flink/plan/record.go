@@ -67,9 +67,6 @@ type Origin struct {
 	Intents Intents         `json:",omitzero"`
 	Fetch   FetchRecord     `json:",omitzero"` // of that snapshot, ahead of the start
 	After   flink.StopProof `json:",omitzero"` // of the stop that left that snapshot
-
-	// StartLines are those of the statements in the SQL that it has started with, once Spec has another text of that meaning.
-	StartLines []int32 `json:",omitempty"`
 }
 
 // Acts are what was tried to bring a run up. They begin anew with each phase.
@@ -158,6 +155,9 @@ type Lessons struct {
 	Elsewhere string         `json:",omitempty"` // where its program has its checkpoints written, if that is not where it was told to
 	StateTold bool           `json:",omitempty"` // Limits was made with the knowledge which vertices have state
 	Groups    []int32        `json:",omitempty"` // parallelism of each slot sharing group of its job, 0: that of its spec; none: there is one, or it is not known
+
+	// StartLines are those of the statements in the SQL that it has started with, once Spec has another text of that meaning.
+	StartLines []int32 `json:",omitempty"`
 }
 
 // EndKind is how a run ended.

@@ -122,10 +122,10 @@ const unrecoverable = "Unrecoverable"
 // passesWithin is how long an outage of a storage or a service may last before the job counts as stopped.
 const passesWithin = 3 * time.Minute
 
-// mayPass reports whether the agent waits for a storage, a service or its API server, and has not done so for long.
+// mayPass reports whether the agent heals the job, or waits for a storage, a service or its API server, and has not done so for long.
 func mayPass(f *Facts, e *flink.Explanation, r *Report) bool {
 	isRecent := f.Now.Sub(r.Since) < passesWithin
-	if r.Reason == NoAPIServer {
+	if isRecovering := r.Reason == Failing && severity(f) == Warning; isRecovering || r.Reason == NoAPIServer {
 		return isRecent
 	}
 	reason := f.Status.Condition(flink.ConditionStalled).Reason
