@@ -66,7 +66,7 @@ func (s Spec) WithMissingConnectors() []string {
 func StatementLines(text string) (lines []int32) {
 	for _, step := range SQLSteps(text) {
 		if step.Do != sql.Set {
-			lines = append(lines, int32(step.Line)) //nolint:gosec // a spec has at most 256 KiB
+			lines = append(lines, int32(step.Line))
 		}
 	}
 	return lines

@@ -137,7 +137,7 @@ func judgeStatements(d document, verdict *flinkv1.StateVerdict) (all []*adminv1.
 		}
 		if lines := part.GetLines(); len(lines) > 0 && !part.GetRemoved() {
 			if file, line, isKnown := d.FileLine("spec.sql", int(lines[0])); isKnown {
-				s.File, s.Line = file, int32(line) //nolint:gosec // a file has at most 8 MiB
+				s.File, s.Line = file, int32(line)
 			}
 		}
 		all = append(all, s.Build())

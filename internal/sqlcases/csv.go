@@ -119,7 +119,7 @@ func (f *csvFile) upToTheEnd() string {
 func (f *csvFile) named() (all []record, empty int, _ error) {
 	for _, r := range f.records {
 		hasValues := slices.ContainsFunc(r.fields, func(v field) bool { return v.value != nil && strings.TrimSpace(*v.value) != "" })
-		isQuoted := strings.Contains(f.text[r.at:min(r.at+1, len(f.text))], `"`)
+		isQuoted := slices.ContainsFunc(r.fields, func(v field) bool { return strings.HasPrefix(f.text[v.at:], `"`) })
 		if !hasValues && !isQuoted {
 			if len(r.fields) == len(f.header) {
 				empty++
