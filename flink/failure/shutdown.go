@@ -14,7 +14,7 @@ func OfShutdown(line string) bool { return ofShutdown.MatchString(line) }
 
 var (
 	threadOfRPCDies = regexp.MustCompile(`Thread 'flink-(?:pekko\.|shutdown-hook)[^']*' produced an uncaught exception`)
-	beginsEntry     = regexp.MustCompile(`^\d{4}-\d\d-\d\d `)
+	beginsEntry     = regexp.MustCompile(`^\d{4}-\d\d-\d\d[ T]`) // a record of a JSON log has the T
 )
 
 // WithoutShutdown returns the lines of a log that do not follow from the end of the process. A thread of Flink's RPC then also misses

@@ -26,3 +26,17 @@ func TestAnEarlierFailedLoginIsNotTheCauseOfAnEnd(t *testing.T) {
 		t.Errorf("got %q, want %q", got, cause)
 	}
 }
+
+func TestAClassThatAnEndingRPCMissesIsNotTheCauseOfAnEnd(t *testing.T) {
+	const cause, missing = "java.util.concurrent.TimeoutException: late", "java.lang.NoClassDefFoundError: scala/A"
+	record := func(message, exception string) string {
+		return joblog.JSONStart + `2030-01-31T09:05:00.001Z","level":"ERROR","logger":"x","thread":"t","message":"` + message +
+			`","exception":"` + exception + `"}` + "\n"
+	}
+	ending := record("Could not start", cause) + record("Thread 'flink-shutdown-hook-1' produced an uncaught exception.", missing)
+	for log, want := range map[string]string{ending: cause, ending + record("Could not run the program", missing): missing} {
+		if got := joblog.CauseOfEnd(log); got != want {
+			t.Errorf("%s: got %q, want %q", log, got, want)
+		}
+	}
+}
