@@ -25,13 +25,23 @@ func Jar(plugin, flinkVersion string) (found connector.Jar, ok bool) {
 	age := func(v string) int {
 		return slices.IndexFunc(version.Names(), func(name string) bool { return strings.HasPrefix(v+".", name+".") })
 	}
-	for line := range strings.Lines(pinned) {
-		name, sum, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if c, err := connector.Parse(name); err == nil && c.Artifact == plugin && age(c.Version) <= age(flinkVersion) {
-			found, ok = connector.Jar{Coordinates: c, SHA256: sum}, true
+	for _, jar := range AllJars() {
+		if jar.Artifact == plugin && age(jar.Version) <= age(flinkVersion) {
+			found, ok = jar, true
 		}
 	}
 	return found, ok
+}
+
+// AllJars returns each jar that an agent can download.
+func AllJars() (jars []connector.Jar) {
+	for line := range strings.Lines(pinned) {
+		name, sum, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if c, err := connector.Parse(name); err == nil {
+			jars = append(jars, connector.Jar{Coordinates: c, SHA256: sum})
+		}
+	}
+	return jars
 }
 
 // For names the plugin that a scheme gets by default; empty: Flink has none.

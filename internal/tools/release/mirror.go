@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/waterwheel-io/waterwheel/flink/connector"
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
 // mirrorLists writes which images and jars a cluster can ask for, if it has the defaults of the charts.
@@ -22,7 +23,7 @@ func (r release) mirrorLists(ctx context.Context, ownImages []string) error {
 		return err
 	}
 	var jars strings.Builder
-	for _, jar := range connector.AllJars() {
+	for _, jar := range slices.Concat(connector.AllJars(), plugins.AllJars()) {
 		fmt.Fprintf(&jars, "%s  %s\n", jar.SHA256, jar.Path())
 	}
 

@@ -33,7 +33,10 @@ func TestAPackage(t *testing.T) {
 	})
 	t.Run("lists what a mirror needs", func(t *testing.T) {
 		lists := read(dist, "mirror-images.txt") + read(dist, "mirror-maven.txt")
-		for _, want := range []string{"/waterwheel-agent:" + build.Release + "@sha256:", "\nflink:1.20.", "\nflink:2.3.", "  org/apache/flink/flink-sql-connector-kafka/"} {
+		for _, want := range []string{
+			"/waterwheel-agent:" + build.Release + "@sha256:", "\nflink:1.20.", "\nflink:2.3.",
+			"  org/apache/flink/flink-sql-connector-kafka/", "  org/apache/flink/flink-s3-fs-hadoop/",
+		} {
 			if !strings.Contains(lists, want) {
 				t.Errorf("no %q in:\n%s", want, lists)
 			}
