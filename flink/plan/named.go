@@ -73,21 +73,21 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 		if p.namesStart() && p.m.Snapshot.IsZero() && (p.m.Current == nil || p.open().Arrival.IsOpen()) { // it came with a move: the job has no state of its own here
 			missing = advisingAnySnapshot(missing)
 		}
-		p.refuseMissing(missing)
+		p.refuseMissing(missing, ownWords(ownSnapshotIsGone))
 		return again
 	}
 	return nil
 }
 
-// refuseMissing stops a job whose snapshot is gone. If it was on its way back from a refused restart, the cause of that refusal
-// and the ways to allow it stay: they are what the person needs.
-func (p *ledger) refuseMissing(missing flink.Explanation) {
+// refuseMissing stops a job whose snapshot is gone, or not known. If it was on its way back from a refused restart, the cause of
+// that refusal and the ways to allow it stay, followed by noWayBack: they are what the person needs.
+func (p *ledger) refuseMissing(missing, noWayBack flink.Explanation) {
 	before := p.m.Refused
 	if followsRefusedRestart := p.refused() && !before.Ended.IsZero() && !before.needsSnapshot(); !followsRefusedRestart {
 		p.refuse(nil, "SnapshotMissing", missing)
 		return
 	}
-	p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(followedBy(before.explained(p.order), ownWords(ownSnapshotIsGone))))
+	p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(followedBy(before.explained(p.order), noWayBack)))
 	p.m.Refused.Ended = before.Ended
 	p.m.Refused.Change = before.Change
 	p.m.Refused.Verdict = before.Verdict

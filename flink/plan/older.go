@@ -15,25 +15,40 @@ func (p *ledger) inheritOld() {
 	}
 }
 
+// OwnState is the job's own snapshot while a run starts from another or from none. The job returns to it if that run fails.
+type OwnState struct {
+	Path  string
+	Flink string `json:",omitempty"` // the version that wrote it; empty: not known
+}
+
 // noteReads remembers which Flink wrote the snapshot that a run starts from. It is called while the run before is the current one.
 func (p *ledger) noteReads(r *RunRecord) {
-	c, old := p.m.Current, p.m.Old
-	switch from := r.Intended; {
-	case from == "":
-		return
-	case old != nil && flink.SamePath(from, old.Path):
-		r.Reads = old.Version
-	case c == nil, p.namesStart():
-		return // a snapshot that somebody named may come from anywhere
-	case flink.SamePath(from, c.Intended):
-		r.Reads = c.Reads
-	default:
-		r.Reads = c.Spec.FlinkVersion
+	from, old := r.Intended, p.m.Old
+	if own := p.stored().Head.Snapshot; own != "" && !flink.SamePath(own, from) {
+		r.Own = OwnState{Path: own, Flink: p.flinkThatWrote(own)}
 	}
-	if flink.Newer(r.Spec.FlinkVersion, r.Reads) {
-		if old == nil || !flink.SamePath(old.Path, r.Intended) {
-			p.m.Old = &OldState{Version: r.Reads, Path: r.Intended, At: p.now}
-		}
+	isOld := old != nil && flink.SamePath(from, old.Path)
+	if from == "" || p.namesStart() && !isOld { // a snapshot that somebody named may come from anywhere
+		return
+	}
+	if r.Reads = p.flinkThatWrote(from); flink.Newer(r.Spec.FlinkVersion, r.Reads) && !isOld {
+		p.m.Old = &OldState{Version: r.Reads, Path: from, At: p.now}
+	}
+}
+
+// flinkThatWrote is the version of Flink that wrote one of the job's own snapshots; empty: not known.
+func (p *facts) flinkThatWrote(path string) string {
+	switch c, old := p.m.Current, p.m.Old; {
+	case old != nil && flink.SamePath(path, old.Path):
+		return old.Version
+	case c == nil:
+		return ""
+	case flink.SamePath(path, c.Own.Path):
+		return c.Own.Flink
+	case flink.SamePath(path, c.Intended):
+		return c.Reads
+	default:
+		return c.Spec.FlinkVersion
 	}
 }
 

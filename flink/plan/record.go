@@ -64,6 +64,7 @@ type Origin struct {
 	Forgoes flink.Snapshot `json:",omitzero"`
 	// Unsaved is the restart that has replaced Instead, until the job has saved or settled.
 	Unsaved flink.IntentID  `json:",omitzero"`
+	Own     OwnState        `json:",omitzero"`
 	Intents Intents         `json:",omitzero"`
 	Fetch   FetchRecord     `json:",omitzero"` // of that snapshot, ahead of the start
 	After   flink.StopProof `json:",omitzero"` // of the stop that left that snapshot

@@ -17,6 +17,8 @@ func restUnmade(p *pass, _ *RunRecord) *Plan {
 	switch {
 	case p.namesStart():
 		return p.resting(p.ofNamedResume())
+	case p.open().For(p.order.Spec).AwaitsPerson():
+		return p.resting(flink.Explanation{Why: mustNameState, Detail: "Suspended. " + mustNameState})
 	case p.arrived():
 		return p.resting(flink.Explanation{Why: notRunHere, Detail: "Suspended. " + notRunHere})
 	}
@@ -91,7 +93,8 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 	case history.NoneLeft:
 		why = fromNothingLeft
 	case history.AskPerson:
-		p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(ofNoState(p.head(), next.Open)))
+		noState := ofNoState(p.head(), next.Open)
+		p.refuseMissing(advisingAnySnapshot(noState), ledBy(noWayBackSince, noState))
 		pl = p.impossible()
 	case history.FromSpec:
 		why, pl = fromSpec, p.findSnapshot(p.wanted().Spec.StartFrom.Snapshot, "spec.startFrom.snapshot", flink.Starting)

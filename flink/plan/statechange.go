@@ -115,7 +115,7 @@ func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChan
 	}
 	generation := r.Generation
 	if offered := p.m.Refused.Change; offered.ID == change.ID { // one consent does for both, and the owner has asked for the later one
-		generation = offered.Generation
+		change, generation = offered, offered.Generation
 	}
 	p.refuse(r, cannotReturn, e)
 	p.offer(change, generation)

@@ -108,6 +108,7 @@ const (
 	twoDoNotFit        = "there is no memory for two runs: the next one needs %s, and %s is free"
 	noSecondTry        = "it could not start before, and another try would stop the job first"
 	ownSnapshotIsGone  = "But the job's own snapshot is gone"
+	noWayBackSince     = "There is no way back"
 	recordLost         = "the agent lost its record of this job and found nothing running"
 )
 
@@ -247,6 +248,7 @@ const (
 // A job that is done or suspended.
 const (
 	neverRan           = "The job never ran"
+	mustNameState      = "Its state is not known, so it resumes only after a restart that names one"
 	notRunHere         = "The job has not run since it came to this cluster"
 	resumes            = "it resumes "
 	finishedAt         = "Finished at %s. %s"
