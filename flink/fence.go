@@ -228,4 +228,5 @@ type LifeSign struct {
 
 	SavedElsewhere  bool   `json:",omitzero"` // this run wrote checkpoints outside of the job's directory
 	NewestElsewhere string `json:",omitzero"` // of those; empty: the witness has found none
+	Continued       bool   `json:",omitzero"` // another job has begun from the job's state since the term's last heartbeat
 }

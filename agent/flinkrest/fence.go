@@ -109,6 +109,7 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 
 		SavedElsewhere  bool   `json:"savedElsewhere"`
 		NewestElsewhere string `json:"newestElsewhere"`
+		Continued       bool   `json:"continued"`
 	}
 	how := "watch"
 	if fence {
@@ -123,7 +124,7 @@ func (c *Client) Witness(ctx context.Context, endpoint, directory string, watche
 	l := failover.Look{
 		Beat: a.Beat, BeatRun: a.Run, Every: time.Duration(a.Every) * time.Millisecond, Age: time.Duration(a.Age) * time.Millisecond,
 		Echo: a.Echo, LastRun: a.LastRun, Marked: fence, Stopping: a.Stopping, SamePrefix: a.SamePrefix,
-		Limited: a.Limited, Progress: a.Progress.parsed(), SavedElsewhere: a.SavedElsewhere,
+		Limited: a.Limited, Progress: a.Progress.parsed(), SavedElsewhere: a.SavedElsewhere, Continued: a.Continued,
 	}
 	// Programs can write to the storage, and these three reach the hub as they are.
 	switch a.State {

@@ -73,8 +73,9 @@ func TestAWitnessPassesOnOnlyWhatItUnderstands(t *testing.T) {
 		},
 		`{"savedElsewhere":true,"newestElsewhere":"s3://own/a/chk-9"}`: {Marked: true, SavedElsewhere: true, NewestElsewhere: "s3://own/a/chk-9"},
 		`{"savedElsewhere":true,"newestElsewhere":"any text"}`:         {Marked: true, SavedElsewhere: true},
-		`{"progress":{"tasks":"any text","tasksFor":1000}}`:            {Marked: true},
-		`{"state":"any text","origin":"any text"}`:                     {Marked: true},
+		`{"continued":true}`: {Marked: true, Continued: true},
+		`{"progress":{"tasks":"any text","tasksFor":1000}}`: {Marked: true},
+		`{"state":"any text","origin":"any text"}`:          {Marked: true},
 	} {
 		if got, err := client().Witness(t.Context(), newWorld(t, "2.3.0").tool(answer).URL, "s3://b/j", 1, 2, true); err != nil || got != want {
 			t.Errorf("%s: %+v, %v", answer, got, err)

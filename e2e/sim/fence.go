@@ -19,6 +19,8 @@ type records struct {
 	beats      map[int32]beat  // the last of each term
 	probes     map[int32]int32 // by term: the term that watches it
 	footprints map[flink.Run]footprint
+	// continuedAt is when another job has last begun from the job's state.
+	continuedAt time.Time
 }
 
 // beat is a heartbeat.
@@ -77,6 +79,13 @@ func (j *job) records() *records { return j.place.Storage.recordsOf(j.launch.Run
 func (j *job) leaves(t footprint) { j.records().footprints[j.launch.Run] = t }
 
 func (j *job) footprint() footprint { return j.records().footprints[j.launch.Run] }
+
+// continuesFrom leaves a record in the directory of another job, if that has the snapshot.
+func (j *job) continuesFrom(f File) {
+	if uid := f.Run.UID; uid != "" && uid != j.launch.Run.UID {
+		j.place.Storage.recordsOf(uid).continuedAt = time.Now()
+	}
+}
 
 // passes is a gate. If it is closed, the job has ended: Flink would restart it, and the gate of that restore fails.
 func (j *job) passes(at time.Time) bool {
@@ -208,6 +217,7 @@ func (r *records) look(watched, own int32, fence bool) failover.Look {
 			l.LastRun, l.Origin, l.Stopping = run.Run, t.origin, t.stopping
 		}
 	}
+	l.Continued = fence && !r.continuedAt.IsZero() && !r.continuedAt.Before(b.at)
 	ended := b.run > l.LastRun || b.run == l.LastRun && b.state == flink.BeatEnded
 	l.Stopping = l.Stopping && fence && !ended
 	return l

@@ -158,6 +158,7 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 		}
 		if j.on && !storage.down {
 			j.leaves(footprint{origin: cmp.Or(path, flink.FromNothing)})
+			j.continuesFrom(from)
 		}
 		if !j.passes(now) {
 			return nil

@@ -25,6 +25,7 @@ type Look struct {
 
 	SavedElsewhere  bool
 	NewestElsewhere string
+	Continued       bool
 }
 
 // beatsToEcho is how many heartbeats may lack the probe. The first may have been under way when it was written.
@@ -62,7 +63,7 @@ func (w Watch) Saw(l Look, now time.Time) Watch {
 	s.Age = max(l.Age, s.Watched)
 	s.Marked, s.Stopping, s.Run, s.Origin = l.Marked, l.Stopping, l.LastRun, l.Origin
 	s.SamePrefix, s.Progress, s.Limited = l.SamePrefix, l.Progress, l.Limited
-	s.SavedElsewhere, s.NewestElsewhere = l.SavedElsewhere, l.NewestElsewhere
+	s.SavedElsewhere, s.NewestElsewhere, s.Continued = l.SavedElsewhere, l.NewestElsewhere, l.Continued
 	if l.LastRun > l.BeatRun { // an older agent has started a run since
 		s.State = ""
 	}

@@ -27,6 +27,8 @@ func (j Job) FailsOver() bool {
 type FailOver struct {
 	To, By string
 	From   string // a person's choice instead of the newest
+	// IsRestart is set if a person has asked for a restart. Like any other, it ends the open one, also without From.
+	IsRestart bool
 }
 
 func (e FailOver) decide(d *draft) {
@@ -41,7 +43,8 @@ func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
 	}
 	wish, lostTerms := d.wish(), d.mayHaveLostTerms()
 	f := &failover{handover: d.beginHandover(e.To, e.By, spec, term)}
-	if f.Wish, f.LostTerms = wish, lostTerms; e.From != "" {
+	endsOpenRestart := e.From != "" || e.IsRestart && !history.NamesOnlyState(j.History)
+	if f.Wish, f.LostTerms = wish, lostTerms; endsOpenRestart {
 		f.choose(d, e.From, e.By)
 	}
 	heard := d.clusters[f.From].Report.LastWords
@@ -175,7 +178,7 @@ func (f *failover) awaitFence(facts Facts) {
 		f.askAgain(facts.Now, have.Trouble+". A start from a named snapshot does not wait for the fence")
 	case sign.Stopping:
 		f.askAgain(facts.Now, "the lost cluster had begun to stop the job, and its savepoint can still come and commit output. "+
-			"If that cluster is down for good, "+f.wayWithoutTheStop(facts))
+			"If that cluster is down for good, "+f.wayWithoutTheStop(facts)+f.lastFailure())
 	case f.late(facts.Now, PrepareWithin):
 		f.askAgain(facts.Now, fmt.Sprintf("the other cluster has not fenced the job within %s: %s", PrepareWithin, lastMessage(facts.Target)))
 	}
@@ -185,9 +188,17 @@ func (f *failover) awaitFence(facts Facts) {
 func (f *failover) wayWithoutTheStop(facts Facts) string {
 	state := f.newestState(facts)
 	if state.doubt != "" {
-		return "choose a snapshot. Its newest state is not certain: " + state.doubt + f.candidates(facts.Target.Inventory, state.path)
+		return "choose a snapshot. Its newest state is not certain: " + f.doubtWords(facts.Target.Inventory, state)
 	}
 	return "continue from " + cmp.Or(state.path, "no state")
+}
+
+// lastFailure is a sentence on why the last start has failed; empty: none has.
+func (f *failover) lastFailure() string {
+	if f.UnusableWhy == "" {
+		return ""
+	}
+	return ". The last start failed: " + f.UnusableWhy
 }
 
 // askAgain has the target told anew what it is asked for, after a while: what stands against it may pass or be mended.
@@ -220,6 +231,9 @@ func (f *failover) awaitStart(facts Facts) {
 			}
 		} else {
 			f.Unusable, f.UnusableWhy, f.Missing, f.Refused = f.startsFrom(), t.Explained().Detail, snapshotMissing(t), t.RefusedChange
+		}
+		if isUnused := f.ChoiceGivenIn == f.Arrival && t.RefusedChange != (flink.RefusedChange{}); isUnused {
+			f.ChoiceGivenIn = 0 // so its next start needs no list, which an unfinished stop can hold up
 		}
 		if f.Arrival++; IsFenced(t) {
 			f.Arrival += lostTerms

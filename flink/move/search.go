@@ -37,6 +37,8 @@ type found struct {
 	at    time.Time
 	place place
 	doubt string // why it may not be the newest
+	// isUnlisted is set if the newest may be in a directory that the list does not show, so that no candidate is likely.
+	isUnlisted bool
 }
 
 // place orders the states of a job.
@@ -84,7 +86,7 @@ func (f *failover) chooseState(facts Facts) {
 		f.Ready, f.Wish = true, Wish{}
 		f.enter(Starting, facts.Now, "")
 	case state.doubt != "":
-		f.askAgain(facts.Now, "its newest state is not certain: "+state.doubt+f.candidates(have, state.path))
+		f.askAgain(facts.Now, "its newest state is not certain: "+f.doubtWords(have, state))
 	case !have.DamageOf(next).IsZero():
 		f.askAgain(facts.Now, damageWords(have, next))
 	case f.UnusableWhy != "" && sameSnapshot(next, f.Unusable) && f.Missing:
@@ -167,6 +169,8 @@ func (f *failover) newestState(facts Facts) found {
 	state := onlyOne(byTerm[watched])
 	kept, isKept := f.keptBesideStatelessRun(facts, state)
 	switch savedNothing := state.place.run < sign.Run; {
+	case f.mayHaveBeenUndeleted(sign):
+		return f.doubtOfUndelete()
 	case facts.ChangesStorage:
 		state.doubt = "a change of spec.stateStorage was under way, so the new storage may have a newer one"
 		return state
@@ -239,7 +243,7 @@ func (f *failover) originOf(sign flink.LifeSign, named []string, termSavedNothin
 	case flink.IsNothing(sign.Origin) && f.Snapshot == "" && termSavedNothing:
 		return found{}
 	}
-	return found{doubt: "its last run started " + fromWords(sign.Origin) + ", which the hub did not ask for"}
+	return found{doubt: "its last run started " + fromWords(sign.Origin) + ", which no open request asks for"}
 }
 
 // lastReported is the state of a job whose term has left no trace: what the hub last heard of, or gave it.
@@ -286,6 +290,14 @@ func damageWords(have flink.Inventory, snapshot string) string {
 		return words + ". No other snapshot is known to be whole"
 	}
 	return words + ". The newest snapshot that is whole: " + have.Scrub.Whole
+}
+
+// doubtWords say why a state is not certain, and what a person can choose from.
+func (f *failover) doubtWords(have flink.Inventory, state found) string {
+	if state.isUnlisted {
+		return state.doubt
+	}
+	return state.doubt + f.candidates(have, state.path)
 }
 
 // maxCandidates is how many snapshots a message names.

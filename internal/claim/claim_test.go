@@ -29,7 +29,7 @@ func TestNameMarkIsThatOfTheLauncher(t *testing.T) {
 	}
 }
 
-func TestDecide(t *testing.T) {
+func TestWhoIsRefusedAClaimAndLearnsItsHolder(t *testing.T) {
 	held := at(1, 2, 3, 0)
 	wider := held
 	wider.Count = 30

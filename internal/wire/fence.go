@@ -51,6 +51,7 @@ func signToProto(s flink.LifeSign) *flinkv1.Sign {
 		Request: s.Request, State: s.State, Every: durationpb.New(s.Every), Age: durationpb.New(s.Age), Watched: durationpb.New(s.Watched), Interrupted: s.Interrupted,
 		Storage: s.Storage, Marked: s.Marked, Stopping: s.Stopping, Run: s.Run, Origin: s.Origin, SamePrefix: s.SamePrefix,
 		Progress: progressToProto(s.Progress), Limited: s.Limited, SavedElsewhere: s.SavedElsewhere, NewestElsewhere: s.NewestElsewhere,
+		Continued: s.Continued,
 	}.Build()
 }
 
@@ -60,7 +61,7 @@ func signFromProto(p *flinkv1.Sign) flink.LifeSign {
 		Watched: p.GetWatched().AsDuration(), Interrupted: p.GetInterrupted(), Storage: p.GetStorage(), Marked: p.GetMarked(),
 		Stopping: p.GetStopping(), Run: p.GetRun(), Origin: p.GetOrigin(), SamePrefix: p.GetSamePrefix(),
 		Progress: progressFromProto(p.GetProgress()), Limited: p.GetLimited(),
-		SavedElsewhere: p.GetSavedElsewhere(), NewestElsewhere: p.GetNewestElsewhere(),
+		SavedElsewhere: p.GetSavedElsewhere(), NewestElsewhere: p.GetNewestElsewhere(), Continued: p.GetContinued(),
 	}
 }
 

@@ -109,7 +109,7 @@ func (w World) restart(action Action, c Command) (move.Event, error) {
 	case action == CorrectsFailover:
 		return move.Correct{From: &c.From, Who: c.By}, nil
 	case action == BecomesFailover:
-		return move.FailOver{To: w.Holder.UID, By: c.By, From: c.From}, nil
+		return move.FailOver{To: w.Holder.UID, By: c.By, From: c.From, IsRestart: true}, nil
 	case c.From == "" && leftNoState:
 		return nil, finishedConflict(j.Name, heard.State)
 	}

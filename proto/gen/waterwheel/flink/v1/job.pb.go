@@ -9828,6 +9828,7 @@ type Sign struct {
 	xxx_hidden_Limited         bool                   `protobuf:"varint,14,opt,name=limited"`
 	xxx_hidden_SavedElsewhere  bool                   `protobuf:"varint,15,opt,name=saved_elsewhere,json=savedElsewhere"`
 	xxx_hidden_NewestElsewhere string                 `protobuf:"bytes,16,opt,name=newest_elsewhere,json=newestElsewhere"`
+	xxx_hidden_Continued       bool                   `protobuf:"varint,17,opt,name=continued"`
 	unknownFields              protoimpl.UnknownFields
 	sizeCache                  protoimpl.SizeCache
 }
@@ -9969,6 +9970,13 @@ func (x *Sign) GetNewestElsewhere() string {
 	return ""
 }
 
+func (x *Sign) GetContinued() bool {
+	if x != nil {
+		return x.xxx_hidden_Continued
+	}
+	return false
+}
+
 func (x *Sign) SetRequest(v string) {
 	x.xxx_hidden_Request = v
 }
@@ -10031,6 +10039,10 @@ func (x *Sign) SetSavedElsewhere(v bool) {
 
 func (x *Sign) SetNewestElsewhere(v string) {
 	x.xxx_hidden_NewestElsewhere = v
+}
+
+func (x *Sign) SetContinued(v bool) {
+	x.xxx_hidden_Continued = v
 }
 
 func (x *Sign) HasEvery() bool {
@@ -10111,6 +10123,8 @@ type Sign_builder struct {
 	SavedElsewhere bool
 	// The newest of those checkpoints. Empty: the run that stands by has found none.
 	NewestElsewhere string
+	// Since the term's last heartbeat, another job has begun from the job's state, as after an undelete. Only told once the marker is written.
+	Continued bool
 }
 
 func (b0 Sign_builder) Build() *Sign {
@@ -10133,6 +10147,7 @@ func (b0 Sign_builder) Build() *Sign {
 	x.xxx_hidden_Limited = b.Limited
 	x.xxx_hidden_SavedElsewhere = b.SavedElsewhere
 	x.xxx_hidden_NewestElsewhere = b.NewestElsewhere
+	x.xxx_hidden_Continued = b.Continued
 	return m0
 }
 
@@ -12193,7 +12208,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x06Damage\x12\x12\n" +
 	"\x04file\x18\x01 \x01(\tR\x04file\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
-	"\x05files\x18\x03 \x01(\x05R\x05files\"\xb0\x04\n" +
+	"\x05files\x18\x03 \x01(\x05R\x05files\"\xce\x04\n" +
 	"\x04Sign\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\tR\arequest\x12\x14\n" +
 	"\x05state\x18\x02 \x01(\tR\x05state\x12/\n" +
@@ -12212,7 +12227,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bprogress\x18\r \x01(\v2 .waterwheel.flink.v1.JobProgressR\bprogress\x12\x18\n" +
 	"\alimited\x18\x0e \x01(\bR\alimited\x12'\n" +
 	"\x0fsaved_elsewhere\x18\x0f \x01(\bR\x0esavedElsewhere\x12)\n" +
-	"\x10newest_elsewhere\x18\x10 \x01(\tR\x0fnewestElsewhere\"\xe7\x01\n" +
+	"\x10newest_elsewhere\x18\x10 \x01(\tR\x0fnewestElsewhere\x12\x1c\n" +
+	"\tcontinued\x18\x11 \x01(\bR\tcontinued\"\xe7\x01\n" +
 	"\vJobProgress\x12\x14\n" +
 	"\x05tasks\x18\x01 \x01(\tR\x05tasks\x126\n" +
 	"\ttasks_for\x18\x02 \x01(\v2\x19.google.protobuf.DurationR\btasksFor\x12D\n" +

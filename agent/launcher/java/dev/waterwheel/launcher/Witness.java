@@ -1,5 +1,6 @@
 package dev.waterwheel.launcher;
 
+import dev.waterwheel.launcher.fence.Continuation;
 import dev.waterwheel.launcher.fence.Fence;
 import dev.waterwheel.launcher.fence.FenceSetup;
 import dev.waterwheel.launcher.fence.LastRun;
@@ -62,6 +63,7 @@ public final class Witness {
             answer.put("savedElsewhere", true);
             Elsewhere.newestIfReadable(last.recordsElsewhere).ifPresent(newest -> answer.put("newestElsewhere", newest.toString()));
         }
+        answer.put("continued", fence && Continuation.follows(job, term));
         boolean ended = beat.path("run").asInt() > last.number || beat.path("run").asInt() == last.number && beat.path("state").asText().equals("ended");
         answer.put("stopping", fence && !ended && last.stopping());
         return answer;

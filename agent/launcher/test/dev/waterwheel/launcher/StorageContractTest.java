@@ -259,6 +259,29 @@ class StorageContractTest {
     }
 
     @Test
+    void aWitnessLearnsThatAnotherJobHasContinuedTheState() throws Exception {
+        Path deleted = job;
+        Path savepoint = putSnapshot("savepoints/t2-r3-0/savepoint-a", 7);
+        TermFiles.write(at("fences/t2.alive"), "{}");
+        assertFalse(witness("fence").path("continued").asBoolean(true));
+
+        job = TestedStorage.newJob();
+        String undeleted = job.getName();
+        Fence fence = fenceOfRun();
+        fence.nextNumber = () -> 8;
+        fence.beforeRestore(toRestore(savepoint, 7));
+
+        job = deleted;
+        assertTrue(witness("fence").path("continued").asBoolean());
+        assertEquals(undeleted, TermFiles.read(at("fences/continued")));
+        await(
+                () -> { // a job that beats on was only copied; a bucket counts whole seconds
+                    TermFiles.write(at("fences/t2.alive"), "{}");
+                    return !witness("fence").path("continued").asBoolean();
+                });
+    }
+
+    @Test
     void aWitnessReadsAnEmptyStart() throws Exception {
         Fence.register(id, setupOfRun(), true);
         Fence.of(id).nextNumber = () -> 1;

@@ -178,10 +178,23 @@ public final class Fence {
     private void recordOrigin(CompletedCheckpoint from) throws IOException {
         if (from != null && !own(from) && origin == null) {
             within(GATE_LIMIT, () -> TermFiles.write(inJobDirectory(Snapshots.ORIGIN), from.getExternalPointer()));
+            recordContinuation(from.getExternalPointer());
             origin = from;
         } else if (startsEmpty && !emptyStartRecorded) {
             within(GATE_LIMIT, () -> TermFiles.write(inJobDirectory(Snapshots.ORIGIN), Address.NOTHING));
             emptyStartRecorded = true;
+        }
+    }
+
+    /** A job that may only read the other job's directory must start all the same. */
+    private void recordContinuation(String snapshot) {
+        try {
+            within(GATE_LIMIT, () -> {
+                Continuation.record(setup.job(), snapshot);
+                return null;
+            });
+        } catch (IOException e) {
+            LOG.info("Job {} could not record beside {} that it continues from there: {}", job, snapshot, e.getMessage());
         }
     }
 

@@ -16,17 +16,23 @@ import org.apache.flink.core.fs.Path;
  * t3.alive    the heartbeat
  * t3.sinks    the prefixes of its Kafka transactions
  * t3.probe-4  term 4 watches it
+ * continued   see {@link Continuation}
  * </pre>
  */
 public final class TermFiles {
     private static final int MOST_BYTES = 64 << 10;
+    private static final String DIRECTORY = "fences";
 
     private final Path directory;
     private final String term;
 
     public TermFiles(Path job, int term) {
-        directory = new Path(job, "fences");
+        directory = new Path(job, DIRECTORY);
         this.term = "t" + term;
+    }
+
+    static Path continued(Path job) {
+        return new Path(new Path(job, DIRECTORY), "continued");
     }
 
     public Path marker() {
