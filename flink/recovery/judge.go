@@ -85,17 +85,19 @@ type Order struct {
 	Job       *Job // nil: the order is queued for its name
 	InMove    bool // the cluster is an end of the job's move, or is being checked for it
 	Namesakes bool // a later job with its name is queued
+	Inherits  bool // the job's cluster was removed, and this one is to take it over
 }
 
 // JudgeOrder decides about an order of the hub.
 func JudgeOrder(o Order) Step {
 	here := o.Job != nil && o.Job.Here
+	answersForJob := here || o.Inherits
 	switch missing := !o.Offered && (!o.Unseen || o.Closed); {
 	case o.Closed && o.Offered: // it had a tombstone when the tenant was taken off
 		return Stop
-	case missing && here && o.Namesakes:
+	case missing && answersForJob && o.Namesakes:
 		return Forget
-	case missing && here:
+	case missing && answersForJob:
 		return Hold
 	case missing:
 		return Withdraw

@@ -54,6 +54,8 @@ func TestJudgeOrder(t *testing.T) {
 		"missing":                      {order{Job: here}, recovery.Hold},
 		"missing, and created again":   {order{Job: here, Namesakes: true}, recovery.Forget},
 		"missing at an end of a move":  {order{Job: elsewhere, InMove: true}, recovery.Withdraw},
+		"missing at its heir":          {order{Job: elsewhere, Inherits: true}, recovery.Hold},
+		"the same, and created again":  {order{Job: elsewhere, Inherits: true, Namesakes: true}, recovery.Forget},
 		"an end of a move":             {order{Offered: true, Job: elsewhere, InMove: true}, recovery.Keep},
 		"left from an abandoned move":  {order{Offered: true, Job: elsewhere}, recovery.Stop},
 		"queued for its name":          {order{Offered: true}, recovery.Keep},
@@ -104,6 +106,15 @@ func TestAJobThatCannotBeAcceptedIsNotAdvisedTo(t *testing.T) {
 	} {
 		if m := u.Message(); strings.Contains(m, "recover accept") || !strings.Contains(m, "recover discard") {
 			t.Errorf("%s: %s", u.Reason, m)
+		}
+	}
+}
+
+func TestNoJobIsPromisedToARemovedCluster(t *testing.T) {
+	for _, reason := range []recovery.Reason{recovery.Missing, recovery.StoppedForMove} {
+		u := recovery.Unclear{Name: "clicks", Cluster: "eu-1", IsClusterRemoved: true, Reason: reason}
+		if m := u.Message(); !strings.Contains(m, "was removed. To keep the job for a failover: `waterwheel recover accept clicks`") {
+			t.Errorf("%s: %s", reason, m)
 		}
 	}
 }

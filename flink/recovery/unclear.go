@@ -21,6 +21,7 @@ const (
 type Unclear struct {
 	Tenant, Name, UID string
 	Cluster           string
+	IsClusterRemoved  bool
 	Reason            Reason
 	Obstacle          string // why it cannot be accepted yet; empty: it can
 	Awaited           string // the cluster that Obstacle waits for; empty: none, or one of another tenant
@@ -66,6 +67,9 @@ func (u Unclear) Message() string {
 	case Missing:
 		accepted, discarded = "To send it to "+u.Cluster+" again", "If it was deleted"
 	case StoppedForMove:
+	}
+	if u.IsClusterRemoved {
+		accepted = "That cluster was removed. To keep the job for a failover"
 	}
 	accept := fmt.Sprintf("%s: `waterwheel recover accept %s`", accepted, u.Name)
 	if u.Obstacle != "" {

@@ -173,7 +173,9 @@ func (s *Service) unsupplied(t *store.Txn, o outcome, c change, hasHome bool) []
 		return faults
 	}
 	needsValues := o.moves || !maps.Equal(o.have.Spec.SecretVersions, spec.SecretVersions) || s.startsNewVersion(o, spec)
-	if needsValues && !command.IsRemoved(o.home) { // nothing is sealed for a removed cluster, and its successor is checked
+	mayLackSecret := len(c.faults) > 0 // pinSecrets has then said so
+	// Nothing is sealed for a removed cluster, and its successor is checked.
+	if needsValues && !mayLackSecret && !command.IsRemoved(o.home) {
 		faults = append(faults, unopenable(t, o.home, c.want.Tenant, spec)...)
 	}
 	if why := s.takesNoUploads(o.home, o.have.UID, spec); why != "" && (o.moves || len(o.have.Spec.Uploads()) == 0) {

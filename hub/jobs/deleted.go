@@ -18,6 +18,10 @@ import (
 // had one. It returns the words for the audit record that name the job's last snapshot and its state directory.
 func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named string) {
 	j, holder := s.store.WithHistory(t, j), holderOf(t, j)
+	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: s.specThatRan(j, holder.UID), History: j.History}
+	if !j.Spec.Stateful() { // the version that an undelete brings back may need the state, and so each doubt of it
+		j.Spec.UpgradeMode = kept.Spec.UpgradeMode
+	}
 	row, _ := s.store.Status(j.UID)
 	last, hasRun := row.LastWords().Snapshot, row.Status.Run > 0 || row.Before != nil
 	deleted := store.DeletedJob{
@@ -37,7 +41,6 @@ func (s *Service) dropDeleted(t *store.Txn, j store.Job, hasEnded bool) (named s
 	if slots := s.slotsLeftBy(j, row.Status); len(slots) > 0 && j.Policy != flink.DeleteOrphan {
 		deleted.Slots = &slots
 	}
-	kept := flink.Job{Tenant: j.Tenant, Name: j.Name, Labels: j.Labels, Annotations: j.Annotations, Spec: s.specThatRan(j, holder.UID), History: j.History}
 	t.PutDeletedJob(deleted, store.Remains{Job: kept, Inventory: withLast(row.Status.Inventory, last), KeptJars: j.KeptJars})
 	s.drop(t, j)
 	return newestText(deleted.Snapshot) + directoryText(deleted)

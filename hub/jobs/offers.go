@@ -265,6 +265,9 @@ func (s *Service) Confirm(ctx context.Context, clusterUID string, c Confirmation
 			return fmt.Errorf("settle job %s: %w", row.UID, err)
 		}
 	}
+	if err := s.settleInheritance(ctx, clusterUID); err != nil {
+		return err
+	}
 	if err := s.refreshOrders(ctx, clusterUID); err != nil {
 		return err
 	}
@@ -304,6 +307,7 @@ func (s *Service) settleOrder(t *store.Txn, row store.FeedRow, facts recovery.Or
 	a, _ := t.Assignment(row.UID)
 	facts.Job, facts.InMove, facts.Namesakes = knownJob(t, row), slices.Contains(moveEnds(j), row.ClusterUID), len(j.Namesakes) > 0
 	facts.Closed = !t.MayHave(row)
+	facts.Inherits = facts.Inherits || known && command.MovesTo(j, row.ClusterUID) && command.IsRemoved(holderOf(t, j))
 	if known && !facts.Closed {
 		t.About(object(j.Tenant, j.Name))
 	}
@@ -311,9 +315,13 @@ func (s *Service) settleOrder(t *store.Txn, row store.FeedRow, facts recovery.Or
 	t.Note(fmt.Sprintf("%s: %s in %s, term %d", step, object(j.Tenant, j.Name), clusterName(t, row.ClusterUID), row.Term))
 	switch step {
 	case recovery.Forget:
+		t.DropOrder(row.ClusterUID, row.UID)
 		abandonMoves(t, &j, a)
 		s.drop(t, j)
-	case recovery.Hold, recovery.Withdraw:
+	case recovery.Hold:
+		t.DropOrder(row.ClusterUID, row.UID)
+		withoutCluster(t, j, a, a.ClusterUID)
+	case recovery.Withdraw:
 		t.DropOrder(row.ClusterUID, row.UID)
 		if known {
 			withoutCluster(t, j, a, row.ClusterUID)

@@ -51,16 +51,14 @@ func secretNames(t *store.Txn, tenant string) (names []string) {
 	return names
 }
 
-// unopenable refuses a spec whose secrets are too large, or closed to its cluster.
+// unopenable refuses a spec whose secrets are too large, or closed to its cluster, as is one that a restore has lost.
 func unopenable(t *store.Txn, c store.Cluster, tenant string, spec flink.Spec) []flink.Fault {
 	size := 0
 	for _, name := range spec.SecretNames() {
 		secret, _ := t.Secret(tenant, name)
-		v, exists := secret.Version(spec.SecretVersions[name])
-		if !exists {
-			return nil // pinSecrets has said so
+		if v, exists := secret.Version(spec.SecretVersions[name]); exists {
+			size += len(v.Ciphertext) - seal.Overhead
 		}
-		size += len(v.Ciphertext) - seal.Overhead
 	}
 	if size > flink.MaxJobSecretBytes {
 		return []flink.Fault{{Field: "spec", Remedy: fmt.Sprintf("its secrets have %d bytes, must have at most %d together", size, flink.MaxJobSecretBytes)}}

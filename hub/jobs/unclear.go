@@ -94,7 +94,7 @@ func unclearJob(r clusterReader, j store.Job) recovery.Unclear {
 func describeUnclear(r clusterReader, clusters []store.Cluster, j store.Job) recovery.Unclear {
 	a, _ := r.Assignment(j.UID)
 	holder, _ := r.Cluster(a.ClusterUID)
-	u := recovery.Unclear{Tenant: j.Tenant, Name: j.Name, UID: j.UID, Cluster: holder.Name, Reason: j.Unclear}
+	u := recovery.Unclear{Tenant: j.Tenant, Name: j.Name, UID: j.UID, Cluster: holder.Name, IsClusterRemoved: command.IsRemoved(holder), Reason: j.Unclear}
 	for _, c := range clusters {
 		_, has := c.Recovery.Unverified[j.UID]
 		if has = has && !command.IsRemoved(c); (has || c.Awaited()) && !mayName(clusters, c, j.Tenant) {
@@ -181,6 +181,9 @@ func (s *Service) AcceptUnclear(ctx context.Context, who, tenant, name string) (
 			j.MayHaveRun = a.Term // so it never starts empty, or from a snapshot that is long outdated
 			j.LastTerm = max(j.LastTerm, move.LastTermAfterLoss(a, t.Now()))
 			next = fmt.Sprintf("cluster %s gets it again, and waits until you name the state to start from: see `waterwheel why %s`", u.Cluster, name)
+		}
+		if u.IsClusterRemoved {
+			next = fmt.Sprintf("its cluster was removed, so it continues only by a failover: see `waterwheel why %s`", name)
 		}
 		t.Note(string(j.Unclear))
 		j.Unclear, j.UpdatedAt = "", t.Now()

@@ -1,0 +1,41 @@
+package jobs
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/store"
+)
+
+// settleInheritance settles the jobs that the hub would now pass from a removed cluster to its successor, whose offer lacks them.
+// The hub had the time to do that before its loss, so they were probably deleted or moved since.
+func (s *Service) settleInheritance(ctx context.Context, successorUID string) error {
+	view := s.store.View()
+	for _, removed := range view.Clusters() {
+		if removed.State != store.ClusterRemoved {
+			continue
+		}
+		for _, uid := range view.JobsOf(removed.UID) {
+			j, _ := view.Job(uid)
+			said, _ := s.store.Status(uid)
+			next, _ := view.Successor(removed, j.Tenant)
+			wouldBePassed := next.UID == successorUID && !j.Moving() && !j.Deleting && said.LastWords().State != flink.Finished
+			if !wouldBePassed {
+				continue
+			}
+			_, err := s.store.Write(ctx, store.Audit{Who: "restore", Verb: "job.recover", Object: uid}, func(t *store.Txn) error {
+				if a, _ := t.Assignment(uid); a.ClusterUID == removed.UID {
+					lacking := store.FeedRow{ClusterUID: successorUID, UID: uid, Tenant: j.Tenant, Term: a.Term}
+					s.settleOrder(t, lacking, recovery.Order{Inherits: true})
+				}
+				return nil
+			})
+			if err != nil {
+				return fmt.Errorf("settle job %s of removed cluster %s: %w", uid, removed.Name, err)
+			}
+		}
+	}
+	return nil
+}
