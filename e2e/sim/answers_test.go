@@ -182,7 +182,8 @@ func (s *scenario) forget(match func(*request) bool) {
 // readStatus ends the requests that the job, as a user sees it, no longer has.
 func (s *scenario) readStatus() {
 	st := s.job.GetStatus()
-	if st.GetSituation() == string(recovery.Missing) { // this is the job of the backup, which ends nothing that came later
+	isOfBackup := st.GetSituation() == string(recovery.Missing) || s.isRecovering && st.GetFreshness() != "live"
+	if isOfBackup { // it ends nothing that came later
 		return
 	}
 	if !summary.Moving(st) { // a move has a spec of its own

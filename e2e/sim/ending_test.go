@@ -125,7 +125,16 @@ func (s *scenario) needsPerson() bool {
 		return true
 	}
 	return s.choiceIsOpen() || s.lacksPassword() || s.lacksGoodVersion() || s.cameToBadImage || !s.takesState(s.good[0]) ||
-		!s.takesState(s.settledLast()) || s.wasNeverReported() || s.emptyStartIsInDoubt()
+		!s.takesState(s.settledLast()) || s.wasNeverReported() || s.emptyStartIsInDoubt() || s.hasLostItsUndelete()
+}
+
+// hasLostItsUndelete reports whether a restored hub fails over the job from before its deletion, whose list lacks the newest state.
+func (s *scenario) hasLostItsUndelete() (hasLost bool) {
+	uid := s.uid()
+	s.oracle.with(func() {
+		hasLost = slices.Index(s.oracle.uids, uid) < len(s.oracle.uids)-1 && slices.Contains(s.oracle.uids, uid)
+	})
+	return hasLost && s.isLost()
 }
 
 // emptyStartIsInDoubt reports whether a failover finds only the state that a restart has given up. That restart has ended, and the
@@ -161,7 +170,10 @@ func (s *scenario) settledLast() flink.Spec {
 func (s *scenario) takesState(spec flink.Spec) bool {
 	var state sim.File
 	term := s.shownRun().Term
-	s.oracle.with(func() { state = s.oracle.newest(term) })
+	s.oracle.with(func() {
+		lastSaved := s.oracle.newest(anyTerm).Run.Term // a restored hub can lack that term
+		state = s.oracle.newest(max(term, lastSaved))
+	})
 	isDiscarded := state.Run.Term < term && len(s.storage.Files(state.Path)) == 0 // by a lost cluster without a fence
 	if isDiscarded && s.hasOpen(func(r *request) bool { return r.isRestart() && r.hasActed() }) {
 		return false // the restart that had replaced it is taken back
@@ -182,7 +194,7 @@ func (s *scenario) takesState(spec flink.Spec) bool {
 func (s *scenario) choiceIsOpen() bool {
 	leavesNoOrigin := s.oracle.output == nil // only a run with a fence records what it has started from
 	mayHaveActedUnseen := len(s.requests(func(r *request) bool { return r.wasOpenAtLoss && (!r.isUsed || leavesNoOrigin) })) > 0
-	if mayHaveActedUnseen && s.isLost() {
+	if (mayHaveActedUnseen || s.hasLostOutcome) && s.isLost() {
 		return true
 	}
 	isInDoubt := mayHaveActedUnseen || s.doubted != "" && s.doubted == s.newestPath()

@@ -192,6 +192,34 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(987413210),
 		// The last report of a cluster that is cut off shows a stateless version. The user rolls back to it, and fails over.
 		drawMix(987414591),
+		// A plain restart of a fenced job acts as a failover, while a restart without state is open.
+		drawMix(1324074685),
+		// The backup lacks an open restart, whose cluster can confirm the job only when its removed namesake is removed again.
+		drawMix(1324076726),
+		// The backup has a job that fails over from a removed cluster to its namesake, and that was deleted and undeleted since.
+		drawMix(1324077064),
+		// A failover waits for a stop that has died, and the last good version needs a consent for the snapshot that is chosen.
+		drawMix(1324077437),
+		// The backup lacks a secret that no agent can return, and the job gets an edit.
+		drawMix(1324078478),
+		// The backup lacks the version that wrote the newest state, and the restart from that state is refused.
+		drawMix(751616427),
+		// The backup has the job from before its deletion, and the only cluster that knew of the undelete is destroyed.
+		drawMix(751614591),
+		// The backup has a suspended job in a removed cluster, and nothing has happened to it since.
+		drawMix(751617656),
+		// A job whose state is not known is deleted with a stateless edit that never ran, and comes back with the version before.
+		drawMix(751624680),
+		// The backup has an open restart, and the cluster that carried it out is destroyed. Its namesake is older than the repeated removal.
+		drawMix(751628677),
+		// The restored hub shows a run from before the last good version, which Git has asked for again.
+		drawMix(751630536),
+		// A jar and the last good SQL are refused with the same id, and only the SQL could replay.
+		drawMix(751631588),
+		// A failover asks a person for its snapshot, and the last good version needs a consent to take it.
+		drawMix(3811304115),
+		// A restart on Flink 1.20 fails, and the job returns to its own savepoint, which Flink 2.3 wrote.
+		drawMix(3811305500),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -148,11 +148,14 @@ const triesInTurn = 6
 // triesForTwoRefusals are a consent, the remedy for the other refusal, and the consent again.
 const triesForTwoRefusals = 3
 
-// answersCause reports whether a remedy is a consent, which must be given again after another refusal, or replaces a snapshot that is
-// not there. A failover that waits searches anew at a plain restart.
+// answersCause reports whether a remedy is a consent, which must be given again after another refusal, or names the snapshot that the
+// cause asks for, or replaces one that is not there. A failover that waits searches anew at a plain restart.
 func answersCause(remedy, why string) bool {
 	isGone := strings.Contains(strings.ToLower(why), "the snapshot to start from is not there")
 	findsAnother := strings.HasPrefix(remedy, "restart "+jobName+" --from")
+	if asksForSnapshot := likeliest.MatchString(why) && !isGone; asksForSnapshot && findsAnother {
+		return true
+	}
 	if likeliest.MatchString(why) {
 		findsAnother = remedy == "restart "+jobName
 	}

@@ -373,6 +373,41 @@ func TestANewClusterWithTheNameOfARemovedOneReturnsAfterItsRemoval(t *testing.T)
 	})
 }
 
+func TestARestoredHubPassesNoDeletedJobToTheSuccessorOfItsCluster(t *testing.T) {
+	for _, isBackedUpInFailover := range []bool{false, true} {
+		t.Run(fmt.Sprintf("in its failover %t", isBackedUpInFailover), func(t *testing.T) {
+			withSealedClicks(t, func(f *fences) {
+				f.powerOff("north")
+				f.shows("cluster remove north --force")
+				f.must(f.member("north").Wipe())
+				f.Agents = nil
+				f.join("north", "default")
+				f.rest() // the job waits for its secret
+				f.backup()
+				f.setsPassword("second")
+				if isBackedUpInFailover {
+					for end := time.Now().Add(time.Minute); f.job("clicks").GetStatus().GetMove() == nil && time.Now().Before(end); {
+						sleep(0)
+					}
+					f.backup()
+				}
+				f.ready("clicks")
+				f.delete("clicks")
+
+				f.restore()
+				f.recoverShows("job/clicks in north: Missing")
+				f.setsPassword("second")
+				f.rest()
+				if runs := f.member("north").Place.Alive(); len(runs) > 0 {
+					f.t.Errorf("the deleted job runs again: %v", runs)
+				}
+				f.follow("recover", "recover accept")
+				f.clicksHasPassword("north", "second")
+			})
+		})
+	}
+}
+
 // The hub is not told of a volume snapshot. It learns of the loss from each agent.
 func TestAHubFromACopyOfItsDirectoryIsRepairedToo(t *testing.T) {
 	withBackup(t, []string{"j"}, func(f *fleet) {

@@ -28,6 +28,7 @@ func (m mix) withRestore() mix {
 		next.do(s)
 		s.waitAMoment()
 		backups[s], s.password.closedAtBackup = s.backUp(), maps.Clone(s.password.closed)
+		s.backupHasOpenRestart = s.hasOpen((*request).isRestart)
 	}
 	m.steps = append(m.steps, step{verb{do: func(s *scenario) {
 		if file := backups[s]; file != "" {
@@ -51,6 +52,8 @@ func (s *scenario) restore(file string) {
 	}
 	s.log("! the hub is restored")
 	s.must(s.world.RestoreHub(s.t.Context(), file))
+	s.isRecovering = true
+	s.hasLostOutcome = s.backupHasOpenRestart && (failsOver || hasLostCluster)
 	for _, i := range s.rand.Perm(len(clusterNames)) {
 		s.repair(clusterNames[i])
 		sleep(2 * time.Minute)
@@ -68,7 +71,10 @@ func (s *scenario) restore(file string) {
 		s.leavesNothing()
 	case strings.Contains(out, "Missing") && hasLostCluster: // it has moved since the backup, and that cluster was removed
 		s.obey("recover accept clicks", out)
-		s.findLastState()
+		s.wait(settle)
+		if needsFailover := s.job.GetStatus().GetFreshness() == "frozen"; !needsFailover { // which finds the state by itself
+			s.findLastState()
+		}
 	case strings.Contains(out, "NameTaken") && s.uid() != uid: // the backup has the job from before its deletion
 		s.obey("delete job clicks", out)
 		if !s.until(func() bool { return s.uid() == uid }) {
@@ -95,14 +101,18 @@ func (s *scenario) hasCanceledFailoverSinceBackup() bool {
 	return true
 }
 
-// repeatLostFailover does what the manual says if a failover that the backup lacks has fenced the job. The hub cannot do that by
-// itself: the marker does not say whether the job runs in a cluster that the backup lacks too.
+// repeatLostFailover does what the manual says if the job's cluster is removed, or a failover that the backup lacks has fenced the job.
+// The hub cannot do that by itself: the marker does not say whether the job runs in a cluster that the backup lacks too.
 func (s *scenario) repeatLostFailover() {
 	if s.spec().State == flink.StateSuspended { // only a run sees the marker
 		s.setState(flink.StateRunning)
 	}
 	s.wait(settle)
-	if s.job.GetStatus().GetSituation() == string(plan.Fenced) {
+	switch st := s.job.GetStatus(); {
+	case st.GetFreshness() == "frozen" && !s.isLost(): // a cluster that came back after the repeated removal is no successor
+		why, _ := s.run("why clicks")
+		s.obey("move clicks --to "+s.spareCluster(), why)
+	case st.GetSituation() == string(plan.Fenced):
 		why, _ := s.run("why clicks")
 		s.obey("restart clicks", why)
 	}
@@ -120,5 +130,6 @@ func (s *scenario) repeatLostCommands() string {
 			}
 		}
 	}
+	s.isRecovering = false
 	return out
 }

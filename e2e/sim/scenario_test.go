@@ -45,12 +45,17 @@ type scenario struct {
 	versions       int
 	good           []flink.Spec // the last version of which the hub can know that it settled, then the working ones asked for since
 	goodGeneration int32        // of good[0]
+	goodSince      time.Time    // when it settled
 	lastMoveAt     time.Time    // when the move began that the last look showed
 
 	cut, stopped map[string]bool      // by cluster
 	awaySince    map[string]time.Time // the last time
 	hubStoppedAt time.Time
 	hubStartedAt time.Time // an agent needs up to 90 s to connect again
+	isRecovering bool      // the hub was restored, and the user has yet to do what `recover` asks for
+
+	backupHasOpenRestart bool
+	hasLostOutcome       bool // the hub has that backup, and no agent can tell what came of the restart
 
 	clusters clusters
 	password password
@@ -182,8 +187,10 @@ func (s *scenario) look() {
 	st, run := j.GetStatus(), s.shownRun()
 	s.oracle.with(func() {
 		e, ok := s.oracle.settled[run]
-		if _, lost := s.oracle.lostAt[run.Term]; ok && !lost && st.GetAsOf().AsTime().After(e.At) {
+		isOutdated := e.At.Before(s.goodSince) // a restored hub shows the run of its backup
+		if _, lost := s.oracle.lostAt[run.Term]; ok && !lost && !isOutdated && st.GetAsOf().AsTime().After(e.At) {
 			s.good, s.goodGeneration, s.unproven = s.good[max(0, s.goodIndex(e.Launch.Spec)):], e.Launch.Generation, false
+			s.goodSince = e.At
 		}
 		for _, c := range st.GetConditions() {
 			if c.GetType() == flink.ConditionMajorUpgrade && strings.Contains(c.GetMessage(), s.oracle.upgradedFrom) {

@@ -120,6 +120,7 @@ func TestAJobThatMayHaveSavedUnseenComesBackWaitingForItsState(t *testing.T) {
 					f.shows(step)
 				}
 				f.rest()
+				f.shows("why clicks", "Its state is not known", "!never ran")
 				f.shows("resume clicks")
 				f.rest()
 				f.shows("why clicks", "Stopped", "not known for certain", "restart clicks --empty")
