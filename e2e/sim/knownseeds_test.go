@@ -220,6 +220,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3811304115),
 		// A restart on Flink 1.20 fails, and the job returns to its own savepoint, which Flink 2.3 wrote.
 		drawMix(3811305500),
+		// The first run of the last good version in a cluster is a return, and is killed before it works.
+		drawMix(3580267755),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -126,6 +126,14 @@ func (p *facts) returns() bool {
 	return p.returnsToPredecessor(c) || p.unsettled(c) || p.namedFailed(c)
 }
 
+// isInterruptedReturn reports whether a run of the last good version is over for a cause that may pass. That version is started
+// again, also if nothing of the job has worked in this cluster yet.
+func (p *facts) isInterruptedReturn(c *RunRecord) bool {
+	s := p.m.Stable
+	isReturn := s != nil && !flink.NeedsNewRun(s.Spec, c.Spec) && p.m.Refused.Run != c.Run
+	return isReturn && failure.ClassifyCause(c.End.Cause, failure.AtRestore).Kind != failure.Permanent
+}
+
 // returnAwaitsPerson reports whether the job has arrived without a known state, which the last good version would need.
 func (p *facts) returnAwaitsPerson() bool {
 	s := p.m.Stable

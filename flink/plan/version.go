@@ -71,7 +71,7 @@ func (p *facts) goesOn() bool {
 	if p.returns() {
 		return true
 	}
-	if c == nil || c.End == nil || !c.Good || !p.refused() || !p.differs(c) {
+	if c == nil || c.End == nil || !p.refused() || !p.differs(c) || !c.Good && !p.isInterruptedReturn(c) {
 		return false
 	}
 	if p.namesStart() && p.m.Refused.needsSnapshot() {
