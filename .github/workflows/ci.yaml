@@ -27,14 +27,14 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26.x"
+          go-version: "1.27.x"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
       - uses: actions/setup-node@v5
         with:
-          node-version: "20"
+          node-version: "26"
       - run: .ci/run
       - run: make test-sim test-race test-java test-flink
 
@@ -48,7 +48,7 @@ jobs:
       # The newest patch, since govulncheck judges the standard library too.
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26.x"
+          go-version: "1.27.x"
           check-latest: true
       - run: go tool -modfile=.ci/tools/dev.mod govulncheck ./...
 
@@ -63,11 +63,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26.x"
+          go-version: "1.27.x"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
       - run: make test-patches
 
   # The chart's defaults are the official images. Without the variable, a failed pull would test a stand-in.
@@ -86,11 +86,11 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: "1.26.x"
+          go-version: "1.27.x"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
       - run: sudo sysctl fs.inotify.max_user_instances=1024 fs.inotify.max_user_watches=524288
       - run: .ci/require docker flink
       - run: go test -tags e2e,kind ./e2e/suite -v -count=1 -timeout 45m -short -keep -run '^TestUpgrade$' -flink ${{ matrix.flink }}

@@ -15,7 +15,9 @@
         <flink.version>2.3.0</flink.version>
         <flink.lib>${user.home}/.cache/waterwheel/flink/${flink.version}/lib</flink.lib>
         <kafka.version>3.9.2</kafka.version>
+        <!-- The jars run inside the user's Flink, whose image can have Java 11. JUnit needs 17. -->
         <maven.compiler.release>11</maven.compiler.release>
+        <maven.compiler.testRelease>17</maven.compiler.testRelease>
         <maven.compiler.proc>none</maven.compiler.proc>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <!-- e2e/storage sets these two: it has the servers that tests with the first tag need. `make test-long` runs the second. -->
@@ -104,13 +106,13 @@
         <dependency>
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
-            <version>5.14.5</version>
+            <version>6.1.3</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>com.tngtech.archunit</groupId>
             <artifactId>archunit</artifactId>
-            <version>1.4.1</version>
+            <version>1.5.1</version>
             <scope>test</scope>
             <exclusions>
                 <!-- It logs through the older SLF4J that Flink has. -->
@@ -144,7 +146,7 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>build-helper-maven-plugin</artifactId>
-                <version>3.6.2</version>
+                <version>3.9.1</version>
                 <executions>
                     <execution>
                         <goals><goal>add-source</goal></goals>
@@ -156,15 +158,15 @@
             </plugin>
             <plugin>
                 <artifactId>maven-resources-plugin</artifactId>
-                <version>3.3.1</version>
+                <version>3.5.0</version>
             </plugin>
             <plugin>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.1</version>
+                <version>3.16.0</version>
             </plugin>
             <plugin>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.4</version>
+                <version>3.7.0</version>
                 <configuration>
                     <argLine>${flink.opens} -Dfile.encoding=UTF-8 -Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${test.jvm}</argLine>
                     <!-- Only the variable CLASSPATH, which is used without a manifest, expands the star. -->
@@ -183,7 +185,7 @@
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.11.0</version>
+                <version>3.12.0</version>
                 <configuration>
                     <java>
                         <includes>
@@ -216,7 +218,7 @@
                     <dependency>
                         <groupId>com.puppycrawl.tools</groupId>
                         <artifactId>checkstyle</artifactId>
-                        <version>12.3.1</version>
+                        <version>14.6.0</version>
                     </dependency>
                 </dependencies>
             </plugin>

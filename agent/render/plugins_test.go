@@ -26,6 +26,7 @@ func TestThePluginLoaderSeesWhatTemplatesGiveFlink(t *testing.T) {
 	if o.ConfigMap.Data["enable-plugins.sh"] != plugins.Script {
 		t.Error("the ConfigMap lacks the script")
 	}
+	mountsOwnPlugins := func(m corev1.VolumeMount) bool { return m.Name == "plugins" && m.MountPath == "/mine" }
 	for _, pod := range []*corev1.PodSpec{&o.JobManager.Spec.Template.Spec, &o.TaskManager.Spec.Template.Spec} {
 		c := pod.InitContainers[len(pod.InitContainers)-1]
 		for what, ok := range map[string]bool{
@@ -33,7 +34,7 @@ func TestThePluginLoaderSeesWhatTemplatesGiveFlink(t *testing.T) {
 			"names":             slices.Contains(c.Env, corev1.EnvVar{Name: plugins.EnvNames, Value: "a.jar"}),
 			"source":            slices.Contains(c.Env, corev1.EnvVar{Name: plugins.EnvDir, Value: "/mine"}),
 			"envFrom":           len(c.EnvFrom) == 1,
-			"mount":             slices.Contains(c.VolumeMounts, corev1.VolumeMount{Name: "plugins", MountPath: "/mine"}),
+			"mount":             slices.ContainsFunc(c.VolumeMounts, mountsOwnPlugins),
 			"Flink's directory": slices.Contains(pod.Containers[0].Env, corev1.EnvVar{Name: plugins.EnvDir, Value: c.Command[4]}),
 		} {
 			if !ok {

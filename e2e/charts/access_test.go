@@ -37,7 +37,7 @@ func TestAccessValuesReachTheHub(t *testing.T) {
 	for path, source := range map[string]string{a.CertFile: "public", a.KeyFile: "public", a.OIDC.CAFile: "roots", a.OIDC.ClientSecretFile: "client"} {
 		if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
 			return (v.Secret != nil && v.Secret.SecretName == source || v.ConfigMap != nil && v.ConfigMap.Name == source) &&
-				slices.Contains(pod.Containers[0].VolumeMounts, corev1.VolumeMount{Name: v.Name, MountPath: filepath.Dir(path), ReadOnly: true})
+				hasMount(pod.Containers[0], corev1.VolumeMount{Name: v.Name, MountPath: filepath.Dir(path), ReadOnly: true})
 		}) {
 			t.Errorf("%s is not from %s", path, source)
 		}

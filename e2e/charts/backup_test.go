@@ -27,7 +27,7 @@ func TestBackupsGoToTheirClaim(t *testing.T) {
 	pod := one[*appsv1.StatefulSet](t, objects).Spec.Template.Spec
 	mounted := slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
 		return v.PersistentVolumeClaim != nil && v.PersistentVolumeClaim.ClaimName == "safe" &&
-			slices.Contains(pod.Containers[0].VolumeMounts, corev1.VolumeMount{Name: v.Name, MountPath: cfg.Backup.Dir})
+			hasMount(pod.Containers[0], corev1.VolumeMount{Name: v.Name, MountPath: cfg.Backup.Dir})
 	})
 	if !mounted {
 		t.Errorf("%s is not on the claim: %+v", cfg.Backup.Dir, pod)

@@ -41,7 +41,7 @@ func TestReplicasFindTheirDatabaseAndRollWithoutAGap(t *testing.T) {
 	pod := d.Template.Spec
 	if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
 		return v.Secret != nil && v.Secret.SecretName == "hub-database" &&
-			slices.Contains(pod.Containers[0].VolumeMounts, corev1.VolumeMount{Name: v.Name, MountPath: path.Dir(cfg.Database.URLFile), ReadOnly: true})
+			hasMount(pod.Containers[0], corev1.VolumeMount{Name: v.Name, MountPath: path.Dir(cfg.Database.URLFile), ReadOnly: true})
 	}) {
 		t.Errorf("%s is not in the Secret: %+v", cfg.Database.URLFile, pod)
 	}

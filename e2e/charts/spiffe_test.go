@@ -23,7 +23,7 @@ func onCSI(t *testing.T, pod corev1.PodSpec, api workload.Config, driver string)
 	dir := path.Dir(strings.TrimPrefix(api.Socket, "unix://"))
 	if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
 		return v.CSI != nil && v.CSI.Driver == driver && *v.CSI.ReadOnly &&
-			slices.Contains(pod.Containers[0].VolumeMounts, corev1.VolumeMount{Name: v.Name, MountPath: dir, ReadOnly: true})
+			hasMount(pod.Containers[0], corev1.VolumeMount{Name: v.Name, MountPath: dir, ReadOnly: true})
 	}) {
 		t.Errorf("%q is not in a volume of %s: %+v", api.Socket, driver, pod)
 	}

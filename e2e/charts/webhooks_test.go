@@ -30,7 +30,7 @@ func TestWebhookValuesReachTheHub(t *testing.T) {
 	pod := one[*appsv1.StatefulSet](t, objects).Spec.Template.Spec
 	if !slices.ContainsFunc(pod.Volumes, func(v corev1.Volume) bool {
 		return v.ConfigMap != nil && v.ConfigMap.Name == "roots" &&
-			slices.Contains(pod.Containers[0].VolumeMounts, corev1.VolumeMount{Name: v.Name, MountPath: filepath.Dir(w.CAFile), ReadOnly: true})
+			hasMount(pod.Containers[0], corev1.VolumeMount{Name: v.Name, MountPath: filepath.Dir(w.CAFile), ReadOnly: true})
 	}) {
 		t.Errorf("%s is not from the ConfigMap", w.CAFile)
 	}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/cel-go/cel"
-	"github.com/google/cel-go/checker"
+	"cel.dev/cel-go/cel"
+	"cel.dev/cel-go/checker"
 )
 
 // Failure is what a condition can ask for. docs/jobs/scaling-and-healing.md has the table of its variables.

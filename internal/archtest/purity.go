@@ -18,7 +18,7 @@ var clock = []string{"Now", "Since", "Until", "After", "AfterFunc", "Tick", "New
 
 // purePlaces says which directories are pure and what they may see besides the standard library and flink.
 var purePlaces = map[string][]string{
-	"flink":              {"github.com/google/cel-go"}, // has no clock, files or network; only flink/condition may see it
+	"flink":              {"cel.dev/cel-go"}, // has no clock, files or network; only flink/condition may see it
 	"internal/failures":  nil,
 	"internal/timeline":  {module + "/internal/requests"},
 	"internal/requests":  nil,

@@ -20,6 +20,9 @@ var modfiles = []struct{ dir, file string }{
 	{".", ".ci/tools/lint.mod"},
 }
 
+// olderKubernetes are the programs that do not compile with the product's modules of Kubernetes.
+var olderKubernetes = map[string]bool{"e2e/offline/node/go.mod": true, ".ci/tools/helm.mod": true}
+
 // A package is compiled again for each version of it and of what it needs. Two versions of Kubernetes' client alone cost
 // minutes where nothing is cached.
 func TestEveryProgramHasTheModulesOfTheProductInTheSameVersion(t *testing.T) {
@@ -32,7 +35,8 @@ func TestEveryProgramHasTheModulesOfTheProductInTheSameVersion(t *testing.T) {
 		file := path.Join(m.dir, m.file)
 		var gets []string
 		for module, version := range versions(t, file) {
-			if want[module] != "" && version != want[module] && other[file+" "+module] == "" {
+			mayDiffer := other[file+" "+module] != "" || olderKubernetes[file] && strings.HasPrefix(module, "k8s.io/")
+			if want[module] != "" && version != want[module] && !mayDiffer {
 				gets = append(gets, module+"@"+want[module])
 			}
 		}

@@ -199,7 +199,7 @@ func (h *hub) apply(ctx context.Context, d document) (*adminv1.ApplyJobResponse,
 // refusedManifest gives each fault that the hub found its place in the file.
 func (h *hub) refusedManifest(ctx context.Context, d document, err error) error {
 	call, ok := errors.AsType[*connect.Error](err)
-	if !ok || !call.IsRemote() && !isUnanswered(err) {
+	if !ok || !isAnswer(call) && !isUnanswered(err) {
 		return err
 	}
 	if e := faultsIn(d.Where, call); e != nil {

@@ -167,7 +167,7 @@ func (h *hub) check(cmd *cobra.Command, job *flinkv1.Job, timeout time.Duration)
 // the status 404.
 func unknownCall(err error) bool {
 	call, ok := errors.AsType[*connect.Error](err)
-	return ok && (call.Code() == connect.CodeUnimplemented || call.IsRemote() && flink.SaysMethodIsUnknown(call.Message()))
+	return ok && (call.Code() == connect.CodeUnimplemented || isAnswer(call) && flink.SaysMethodIsUnknown(call.Message()))
 }
 
 func orNone(text string) string {

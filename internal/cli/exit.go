@@ -103,7 +103,7 @@ func (h *hub) explain(ctx context.Context, err error) error {
 	if !ok {
 		return err
 	}
-	if !call.IsRemote() && !unknownCall(err) {
+	if !isAnswer(call) && !unknownCall(err) {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -130,6 +130,13 @@ func (h *hub) explain(ctx context.Context, err error) error {
 		text = "the hub answered " + call.Code().String() + " without a reason: see the hub's log"
 	}
 	return &exitError{code: code, text: text, err: err}
+}
+
+// isAnswer reports whether an error is what the hub, or a proxy before it, has said of a call. Connect marks each error of a call
+// as remote, but only what it has met on the way has a cause. A page in place of an answer is not from the hub.
+func isAnswer(call *connect.Error) bool {
+	isPage := strings.Contains(call.Error(), ": invalid content-type: ") // Connect's own words
+	return call.Unwrap() == nil && !isPage
 }
 
 // knocked tries once more to connect where a hub hung up without a word: if it

@@ -144,6 +144,22 @@ func (b broken) hub() *hub {
 	return newHub(connect.NewClient(connecthttp.NewTransport(&http.Client{Transport: b}, "https://hub:7444")))
 }
 
+// loginPage is a proxy that answers each call with a page of its own.
+type loginPage struct{}
+
+func (loginPage) RoundTrip(*http.Request) (*http.Response, error) {
+	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"text/html"}}, Body: http.NoBody}, nil
+}
+
+func TestAPageOfAProxyIsNoAnswerOfTheHub(t *testing.T) {
+	h := newHub(connect.NewClient(connecthttp.NewTransport(&http.Client{Transport: loginPage{}}, "https://hub:7444")))
+	_, err := h.job(t.Context(), "clicks")
+	var said strings.Builder
+	if code := report(&said, h.explain(t.Context(), err)); code != ExitUnreachable || !strings.Contains(said.String(), "text/html") {
+		t.Errorf("exit %d: %s", code, &said)
+	}
+}
+
 // headers keeps those of the last request and answers nothing.
 type headers struct{ http.Header }
 

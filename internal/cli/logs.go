@@ -86,7 +86,7 @@ func printLogs(cmd *cobra.Command, h *hub, req *adminv1.StreamLogsRequest) error
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
-		if call, ok := errors.AsType[*connect.Error](err); ok && begun && !call.IsRemote() && cmd.Context().Err() == nil {
+		if call, ok := errors.AsType[*connect.Error](err); ok && begun && !isAnswer(call) && cmd.Context().Err() == nil {
 			return exitf(ExitUnreachable, "the connection to the hub at %s has ended (%s): run the command again", h.server, root(err))
 		}
 		if err != nil {

@@ -92,7 +92,7 @@ func (h *hub) applyTogether(ctx context.Context, docs []document) []answer {
 func refusalOf(r *adminv1.Refusal) error {
 	code := connect.CodeUnknown
 	_ = code.UnmarshalText([]byte(r.GetCode())) // one of a newer hub stays unknown; its message says it in words
-	e := connect.NewError(code, r.GetMessage()).WithRemote()
+	e := connect.NewError(code, r.GetMessage())
 	if len(r.GetFields()) == 0 {
 		return e
 	}

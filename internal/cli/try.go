@@ -129,7 +129,7 @@ func (h *hub) followTry(ctx context.Context, req *adminv1.TryJobRequest, each fu
 	defer stream.Close()
 	for last.GetEnd() == "" {
 		m, err := stream.Receive()
-		if call, ok := errors.AsType[*connect.Error](err); errors.Is(err, io.EOF) || ok && last != nil && !call.IsRemote() {
+		if call, ok := errors.AsType[*connect.Error](err); errors.Is(err, io.EOF) || ok && last != nil && !isAnswer(call) {
 			return last, exitf(ExitUnreachable, "the connection to the hub at %s has ended: run the command again", h.server)
 		}
 		if err == nil && m.HasProgress() {

@@ -95,7 +95,7 @@ func uploadRefusal(path string, resp *http.Response) error {
 	if json.NewDecoder(io.LimitReader(resp.Body, 64<<10)).Decode(&refusal) != nil || code.UnmarshalText([]byte(refusal.Code)) != nil {
 		return exitf(ExitError, "%s was not uploaded: the answer is %s. A proxy before the hub may limit the size of requests", path, resp.Status)
 	}
-	return connect.NewError(code, path+" was not uploaded: "+refusal.Message).WithRemote()
+	return connect.NewError(code, path+" was not uploaded: "+refusal.Message)
 }
 
 func sizeText(bytes int64) string {

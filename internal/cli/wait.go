@@ -208,7 +208,7 @@ func (h *hub) await(ctx context.Context, name string, g goal, timeout time.Durat
 // little: a reset is "canceled" to it.
 func passing(err error) bool {
 	call, ok := errors.AsType[*connect.Error](err)
-	if ok && !call.IsRemote() {
+	if ok && !isAnswer(call) {
 		return !distrust(err) && !signedOut(err)
 	}
 	return ok && (call.Code() == connect.CodeResourceExhausted || call.Code() == connect.CodeUnavailable || call.Code() == connect.CodeDeadlineExceeded)

@@ -65,7 +65,7 @@ func (w *write) Send(msg any) error { return w.judge(w.ClientStream.Send(msg)) }
 func (w *write) Receive(msg any) error { return w.judge(w.ClientStream.Receive(msg)) }
 
 func (w *write) judge(err error) error {
-	if call, ok := errors.AsType[*connect.Error](err); ok && !call.IsRemote() && w.sent.Load() {
+	if call, ok := errors.AsType[*connect.Error](err); ok && !isAnswer(call) && w.sent.Load() {
 		return unanswered{err}
 	}
 	return err

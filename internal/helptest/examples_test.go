@@ -31,7 +31,7 @@ func TestAWrongExampleIsReported(t *testing.T) {
 		"ww":                              "no example calls it",
 		"ww mvoe a":                       `unknown command "mvoe"`,
 		"ww move a b --to c":              "accepts 1 arg",
-		"ww move a --to b --timeout soon": "invalid duration",
+		"ww move a --to b --timeout soon": "must be a duration",
 		"ww move a --to b\nww move a":     `"to" not set`,
 		"yes | ww move a --from b":        "unknown flag: --from",
 		`echo "$(ww move a --from b)"`:    "unknown flag: --from",

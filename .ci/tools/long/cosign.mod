@@ -1,6 +1,6 @@
 module github.com/waterwheel-io/waterwheel/tools/cosign
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/sigstore/cosign/v3/cmd/cosign
 

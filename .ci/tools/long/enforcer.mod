@@ -1,6 +1,6 @@
 module github.com/waterwheel-io/waterwheel/tools/enforcer
 
-go 1.26.0
+go 1.27.0
 
 tool sigs.k8s.io/kube-network-policies/cmd
 

@@ -1,7 +1,7 @@
 // The controllers of Flux, for the part flux of the gate. Their own modules have the same replacement.
 module github.com/waterwheel-io/waterwheel/tools/flux
 
-go 1.26.0
+go 1.27.0
 
 tool (
 	github.com/fluxcd/helm-controller

@@ -1,6 +1,6 @@
 module github.com/waterwheel-io/waterwheel/tools/gcs
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/fsouza/fake-gcs-server
 

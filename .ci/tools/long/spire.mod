@@ -1,6 +1,6 @@
 module github.com/waterwheel-io/waterwheel/tools/spire
 
-go 1.26.7
+go 1.27.0
 
 tool (
 	github.com/spiffe/spire/cmd/spire-agent
