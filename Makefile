@@ -200,7 +200,8 @@ flinks.host-pairs = $(lastword $(LONG_VERSIONS))
 .PHONY: test-long
 test-long: ## all scenarios on the oldest and the newest Flink; one part: PART=host-faults VERSION=1.20
 	@$(if $(filter-out $(PARTS),$(PART)),$(error PART=$(PART): use one or more of $(PARTS)))
-	.ci/require flink tests kafka $(if $(filter postgres host-kafka host-status host-tutorials host-pairs host-upgrade %-copies %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state host-pairs host-oldest,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter host-tutorials,$(PART)),network tutorials) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
+	.ci/require flink tests kafka imagejava $(if $(filter postgres host-kafka host-status host-tutorials host-pairs host-upgrade %-copies %-replicas,$(PART)),postgres) $(if $(filter host-status,$(PART)),prometheus mounts) $(if $(filter kind-%,$(PART)),docker) $(if $(filter %-jobs host-state host-pairs host-oldest,$(PART)),python) $(if $(filter logins,$(PART)),network) $(if $(filter host-tutorials,$(PART)),network tutorials) $(if $(filter oracle storage logins keycloak host-state host-replays host-tutorials,$(PART)),maven) $(if $(filter storage,$(PART)),node) $(if $(filter spire,$(PART)),cc) $(if $(filter host-copies,$(PART)),maven decoderbufs)
+	JAVA_HOME=$$(.ci/image-java); export JAVA_HOME
 	$(STEPS) $(foreach p,$(PART),$(if $(scenarios.$p),$(patsubst %,'long-$p VERSION=%',$(or $(flinks.$p),$(LONG_VERSIONS))),long-$p))
 
 .PHONY: soak

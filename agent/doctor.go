@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"encoding/json"
@@ -14,6 +15,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/agent/enrol"
 	"github.com/waterwheel-io/waterwheel/agent/kube"
 	"github.com/waterwheel-io/waterwheel/agent/kube/checks"
+	"github.com/waterwheel-io/waterwheel/agent/process"
 	"github.com/waterwheel-io/waterwheel/agent/rbac"
 	"github.com/waterwheel-io/waterwheel/agent/render"
 	"github.com/waterwheel-io/waterwheel/agent/session"
@@ -44,7 +46,9 @@ func Doctor(ctx context.Context, cfg Config) ([]doctor.Finding, error) {
 		return doctor.Run(ctx, append(look, kubernetesChecks(cfg)...)), nil
 	}
 
-	return doctor.Run(ctx, append(look, doctor.HostChecks(doctor.Host{Dir: cfg.Dir, Java: cfg.Runtime.Java, Flink: cfg.Runtime.Flink})...)), nil
+	java := cmp.Or(cfg.Runtime.Java, "java")
+	host := doctor.Host{Dir: cfg.Dir, Java: java, JavaVersion: process.JavaVersion(java), Flink: cfg.Runtime.Flink}
+	return doctor.Run(ctx, append(look, doctor.HostChecks(host)...)), nil
 }
 
 // streamCheck has no warning for a pod without an active agent, such as that of helm test.

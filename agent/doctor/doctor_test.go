@@ -211,6 +211,18 @@ func TestAHostIsLookedAt(t *testing.T) {
 	}
 }
 
+func TestAJavaThatIsTooNewForBucketsIsNamed(t *testing.T) {
+	exe, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for version, want := range map[int]Level{0: OK, 21: OK, 25: Warn} {
+		if found := (Host{Java: exe, JavaVersion: version}).java(); found.Level != want {
+			t.Errorf("Java %d: %+v", version, found)
+		}
+	}
+}
+
 func TestMachinesReadTheFindings(t *testing.T) {
 	var b strings.Builder
 	found := []Finding{{OK, "a", "fine", ""}, {Fail, "b", "bad", "mend it"}}

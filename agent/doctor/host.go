@@ -9,6 +9,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 )
 
 // Host is what an agent needs of a host on which its runs are processes.
@@ -16,6 +18,8 @@ type Host struct {
 	Dir   string            // of the agent
 	Java  string            // the java binary; "": from PATH
 	Flink map[string]string // home of a distribution by version
+
+	JavaVersion int // 0: not known
 }
 
 // HostChecks look at this host.
@@ -35,6 +39,12 @@ func (h Host) java() Finding {
 	path, err := exec.LookPath(name)
 	if err != nil {
 		return Finding{Fail, "java", err.Error(), "install Java 11 or newer, or set runtime.java to its binary"}
+	}
+	if h.JavaVersion > plugins.NewestJava {
+		return Finding{
+			Warn, "java", fmt.Sprintf("%s is Java %d, on which Flink's file systems for buckets fail", path, h.JavaVersion),
+			"if jobs use a bucket, set runtime.java to Java 17 or 21",
+		}
 	}
 
 	return Finding{OK, "java", path, ""}

@@ -318,7 +318,7 @@ func TestTheVersionOfJavaStandsBesideIt(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(home, "release"), []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if got := javaOf(java) <= lastWithManager; got != want {
+		if got := hasManager(java); got != want {
 			t.Errorf("%q: Java can keep a program from ending its JobManager: %v, want %v", text, got, want)
 		}
 	}

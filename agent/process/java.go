@@ -17,30 +17,34 @@ const lastWithManager = 17
 
 // settings are those that this place adds to a run: a program in a shared Flink must not end the others' jobs.
 func (e *ensuring) settings() map[string]string {
-	if !share.Is(e.launch.Run.UID) || javaOf(e.cfg.Java) > lastWithManager {
+	if !share.Is(e.launch.Run.UID) || !hasManager(e.cfg.Java) {
 		return nil
 	}
 	return map[string]string{"cluster.intercept-user-system-exit": "THROW"}
 }
 
-// javaOf is the version of a java command, as the file beside it says; a high one if none does.
-func javaOf(java string) int {
-	const unknown = 1 << 10
+func hasManager(java string) bool {
+	version := JavaVersion(java)
+	return version != 0 && version <= lastWithManager
+}
+
+// JavaVersion is the version of a java command, as the file beside it says; 0 if none does.
+func JavaVersion(java string) int {
 	path, err := exec.LookPath(java)
 	if err == nil {
 		path, err = filepath.EvalSymlinks(path)
 	}
 	if err != nil {
-		return unknown
+		return 0
 	}
 	text, err := os.ReadFile(filepath.Join(filepath.Dir(path), "..", "release"))
 	found := javaVersion.FindSubmatch(text)
 	if err != nil || found == nil {
-		return unknown
+		return 0
 	}
 	n, err := strconv.Atoi(string(found[1]))
 	if err != nil {
-		return unknown
+		return 0
 	}
 	return n
 }

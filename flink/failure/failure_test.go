@@ -86,6 +86,7 @@ var expected = map[string]struct {
 	"s3-bad-secret":                             {failure.AtRestore, "storage-denied", failure.Permanent},
 	"s3-endpoint-down":                          {failure.AtRestore, "storage-unreachable", failure.Transient},
 	"s3-no-such-bucket":                         {failure.AtRestore, "storage-no-bucket", failure.Permanent},
+	"s3-on-java-25-jmlog":                       {failure.AtStart, "storage-java", failure.Permanent},
 	"s3-plugin-missing":                         {failure.AtRestore, "storage-plugin", failure.Permanent},
 	"savepoint-of-other-major-jmlog":            {failure.AtRestore, "snapshot-version", failure.Permanent},
 	"stop-savepoint-failed":                     {failure.AtTrigger, "savepoint-directory", failure.Transient},

@@ -16,6 +16,11 @@ const (
 
 // pluginRows come before all rows that blame the SQL or the program, in whose work Flink finds that a file system is missing.
 var pluginRows = append(rowsOfBuiltInSchemes(),
+	Row{
+		ID: "storage-java", Texts: []string{"getSubject is not supported", "getSubject is supported only if"}, Kind: Permanent, Tells: true,
+		Sentence: "Hadoop, which Flink's file systems for buckets use, does not work on this Java; run Flink on Java 17 or 21. " +
+			"On a host that is runtime.java of the agent, and JAVA_HOME for `waterwheel dev up`",
+	},
 	Row{ID: noPlugin, Texts: []string{noFileSystem}, Kind: Permanent, Sentence: noKnownPlugin, Tells: true},
 	Row{ID: noPlugin, Classes: []string{"UnsupportedFileSystemSchemeException"}, Kind: Permanent, Sentence: noKnownPlugin},
 )

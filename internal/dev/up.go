@@ -15,6 +15,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/waterwheel-io/waterwheel/flink/plugins"
 	"github.com/waterwheel-io/waterwheel/internal/flinkdist"
 	"github.com/waterwheel-io/waterwheel/internal/kafkadist"
 )
@@ -145,7 +146,11 @@ func (d dev) ground(ctx context.Context, p *progress, o upOptions) (ground, erro
 	err := p.step("java", func(say func(string)) error {
 		jdk, err := o.findJDK(ctx, say)
 		g.Java = jdk.Java
-		say(fmt.Sprintf("%d at %s", jdk.Version, jdk.Java))
+		found := fmt.Sprintf("%d at %s", jdk.Version, jdk.Java)
+		if jdk.Version > plugins.NewestJava {
+			found += "; jobs with a bucket need Java 17 or 21 in JAVA_HOME"
+		}
+		say(found)
 		return err
 	})
 	return g, err
