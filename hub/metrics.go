@@ -92,7 +92,7 @@ func (h *Hub) eachJob(api admin.Config, yield func(figures.Job) bool) {
 			status.Findings = status.ShownFindings(j.Annotations, j.Acknowledged, time.Now())
 			if !yield(figures.Job{
 				Reason: r.Reason, Severity: r.Severity, Cost: h.store.Cost(j, c.UID),
-				Name: figures.Name{Tenant: j.Tenant, Job: j.Name, Cluster: c.Name}, Status: fallback.Shown(j.Job, status),
+				Tenant: j.Tenant, Job: j.Name, Cluster: c.Name, Status: fallback.Shown(j.Job, status),
 				Wanted: !j.Deleting && j.Spec.State != flink.StateSuspended, MaxLag: j.Spec.Autoscale.LagLimit(),
 			}) {
 				return

@@ -207,7 +207,7 @@ func (s *seats) Submit(_ context.Context, _ string, p flink.Submission) error {
 func TestAProgramGoesToItsSeatInASharedFlink(t *testing.T) {
 	s, at := &seats{ports: &ports{}}, seen()
 	for i := range at.Runs {
-		at.Runs[i].Shared = &flink.Sharing{Seat: flink.Seat{Jar: at.Runs[i].Run.String()}}
+		at.Runs[i].Shared = &flink.Sharing{Jar: at.Runs[i].Run.String()}
 	}
 	for _, a := range []plan.Action{plan.Preflight{Run: run1}, plan.Submit{Run: run1}} {
 		if out := act.New(s, s).Do(t.Context(), a, at); out != (plan.Outcome{}) {

@@ -133,7 +133,7 @@ func TestPlanAsksWithTheProgramAndStartsNoneOfItsJobs(t *testing.T) {
 
 func TestAProgramThatRunsAgainDoesNotStartItsFirstJob(t *testing.T) {
 	w := newWorld(t, "2.3.0").says(run, 200, `{"jobid":"`+job1+`"}`)
-	s := flink.Submission{Program: flink.Program{EntryClass: "M"}, JobID: job1, Again: true}
+	s := flink.Submission{EntryClass: "M", JobID: job1, Again: true}
 	if err := client().Submit(t.Context(), w.URL, s); err != nil {
 		t.Fatal(err)
 	}
@@ -144,7 +144,7 @@ func TestAProgramThatRunsAgainDoesNotStartItsFirstJob(t *testing.T) {
 
 func TestSubmitHandsInOurIDAndTheExplicitPath(t *testing.T) {
 	w := newWorld(t, "2.3.0").says(run, 200, `{"jobid":"`+job1+`"}`)
-	s := flink.Submission{Program: flink.Program{EntryClass: "M", Parallelism: 2}, JobID: job1, SnapshotPath: "file:/sp/savepoint-1", AllowNonRestoredState: true}
+	s := flink.Submission{EntryClass: "M", Parallelism: 2, JobID: job1, SnapshotPath: "file:/sp/savepoint-1", AllowNonRestoredState: true}
 	if err := client().Submit(t.Context(), w.URL, s); err != nil {
 		t.Fatal(err)
 	}

@@ -19,7 +19,7 @@ func TestAStartThatAsksIsAnsweredWithItsClaims(t *testing.T) {
 		"Caused by: dev.waterwheel.launcher.submit.ClaimsOpen: This is no failure. The job starts when the agent has granted its claims: " +
 		toldClaims + "\n\tat dev.waterwheel.launcher.submit.Step.awaitClaims(Step.java:1)"
 	w := newWorld(t, "2.3.0").says("POST /jars/job.jar/run", 400, fmt.Sprintf(`{"errors":[%q]}`, thrown))
-	err := client().Submit(t.Context(), w.URL, flink.Submission{Program: flink.Program{Claims: flink.ClaimAtFirstStart}, JobID: job1})
+	err := client().Submit(t.Context(), w.URL, flink.Submission{Claims: flink.ClaimAtFirstStart, JobID: job1})
 	if open, is := errors.AsType[*flink.OpenClaimsError](err); !is || !open.Claims.Equal(readClaims) {
 		t.Errorf("got %#v", err)
 	}

@@ -67,7 +67,7 @@ func TestRunsOfAnOlderAgentTakeTheProgramDirectly(t *testing.T) {
 		_, _ = w.Write([]byte(`{"jobid":"` + job1 + `"}`))
 	}))
 	defer jm.Close()
-	s := flink.Submission{Program: flink.Program{EntryClass: "com.example.Main", Args: []string{"a"}}, JobID: job1}
+	s := flink.Submission{EntryClass: "com.example.Main", Args: []string{"a"}, JobID: job1}
 	if err := New(Config{}).Submit(t.Context(), jm.URL, s); err != nil {
 		t.Fatal(err)
 	}

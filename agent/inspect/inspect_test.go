@@ -189,7 +189,7 @@ func TestSecretsAreLearnedBeforeAJobManagerCrashes(t *testing.T) {
 
 func TestASharedLogHasTheSecretsOfNoJob(t *testing.T) {
 	in := newInspector(logOf("shared", 1, 0, "of-a and of-b", nil))
-	seat := &flink.Sharing{Seat: flink.Seat{Flink: flink.Run{UID: "shared", Term: 1, Run: 1}}}
+	seat := &flink.Sharing{Flink: flink.Run{UID: "shared", Term: 1, Run: 1}}
 	in.sees("a", true, seat)
 	in.sees("b", true, seat)
 	in.wants(t, "a", "other jobs of the tenant write to the same log.[jm] *** and ***")

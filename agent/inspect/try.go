@@ -53,7 +53,7 @@ type trying struct {
 func (in *Inspector) try(ctx context.Context, j job, q *agentv1.TryQuery, send sender) error {
 	run := in.current(j)
 	t := trying{
-		Request:  trial.Request{SQL: q.GetSql(), Query: q.GetQuery(), Sources: q.GetSources(), Rows: q.GetRows(), Time: q.GetTime().AsDuration()},
+		SQL: q.GetSql(), Query: q.GetQuery(), Sources: q.GetSources(), Rows: q.GetRows(), Time: q.GetTime().AsDuration(),
 		endpoint: run.Endpoint, id: newJobID(), maskValue: func(text string) string { return in.cfg.Secrets.Mask(j.uid, text) },
 	}
 	if t.flink, _ = in.cfg.Tries.Flink.(trier); t.flink == nil || !j.isForTries || j.policy == nil {

@@ -21,14 +21,14 @@ func (c *cluster) mirrored(when admissionregistrationv1.OperationType) {
 	t.Helper()
 	everywhere := &admissionregistrationv1.MatchResources{
 		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: c.namespace}},
-		ResourceRules: []admissionregistrationv1.NamedRuleWithOperations{{RuleWithOperations: admissionregistrationv1.RuleWithOperations{
+		ResourceRules: []admissionregistrationv1.NamedRuleWithOperations{{
 			Operations: []admissionregistrationv1.OperationType{when},
-			Rule:       admissionregistrationv1.Rule{APIGroups: []string{"apps"}, APIVersions: []string{"v1"}, Resources: []string{"deployments"}},
-		}}},
+			APIGroups:  []string{"apps"}, APIVersions: []string{"v1"}, Resources: []string{"deployments"},
+		}},
 	}
 	admission := c.admin.AdmissionregistrationV1()
 	policy := &admissionregistrationv1.MutatingAdmissionPolicy{
-		ObjectMeta: metav1.ObjectMeta{Name: c.namespace},
+		Name: c.namespace,
 		Spec: admissionregistrationv1.MutatingAdmissionPolicySpec{
 			MatchConstraints: everywhere, ReinvocationPolicy: admissionregistrationv1.NeverReinvocationPolicy,
 			Mutations: []admissionregistrationv1.Mutation{{
@@ -43,8 +43,8 @@ func (c *cluster) mirrored(when admissionregistrationv1.OperationType) {
 		t.Fatal(err)
 	}
 	binding := &admissionregistrationv1.MutatingAdmissionPolicyBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: c.namespace},
-		Spec:       admissionregistrationv1.MutatingAdmissionPolicyBindingSpec{PolicyName: c.namespace},
+		Name: c.namespace,
+		Spec: admissionregistrationv1.MutatingAdmissionPolicyBindingSpec{PolicyName: c.namespace},
 	}
 	if _, err := admission.MutatingAdmissionPolicyBindings().Create(t.Context(), binding, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)

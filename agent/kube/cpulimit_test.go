@@ -18,7 +18,7 @@ func amountOf(name corev1.ResourceName, quantity string) corev1.ResourceList {
 
 func (c *cluster) addQuota(hard corev1.ResourceList) {
 	c.t.Helper()
-	q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "owners"}, Spec: corev1.ResourceQuotaSpec{Hard: hard}}
+	q := &corev1.ResourceQuota{Name: "owners", Spec: corev1.ResourceQuotaSpec{Hard: hard}}
 	if _, err := c.admin.CoreV1().ResourceQuotas(c.namespace).Create(c.t.Context(), q, metav1.CreateOptions{}); err != nil {
 		c.t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func (c *cluster) addQuota(hard corev1.ResourceList) {
 func (c *cluster) addLimitRange(item corev1.LimitRangeItem) {
 	c.t.Helper()
 	item.Type = corev1.LimitTypeContainer
-	r := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Name: "owners"}, Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{item}}}
+	r := &corev1.LimitRange{Name: "owners", Spec: corev1.LimitRangeSpec{Limits: []corev1.LimitRangeItem{item}}}
 	if _, err := c.admin.CoreV1().LimitRanges(c.namespace).Create(c.t.Context(), r, metav1.CreateOptions{}); err != nil {
 		c.t.Fatal(err)
 	}

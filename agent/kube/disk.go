@@ -17,7 +17,7 @@ import (
 // diskCharges is what the disks of some pods take of a quota, by the names that a quota can have for it. Without a storage class
 // they are ephemeral storage.
 func diskCharges(pods int64, size resource.Quantity, storageClass string) corev1.ResourceList {
-	count, bytes := *resource.NewQuantity(pods, resource.DecimalSI), size.DeepCopy()
+	count, bytes := *resource.NewQuantity(pods, resource.DecimalSI), size
 	bytes.Mul(pods)
 	if storageClass == "" {
 		return corev1.ResourceList{
@@ -52,7 +52,7 @@ func shortageOf(quotas []*corev1.ResourceQuota, charges corev1.ResourceList) (fo
 	for _, q := range quotas {
 		for _, name := range slices.Sorted(maps.Keys(charges)) {
 			hard, limits := q.Spec.Hard[name]
-			s := shortage{quota: q, resource: name, need: charges[name], left: hard.DeepCopy(), hard: hard}
+			s := shortage{quota: q, resource: name, need: charges[name], left: hard, hard: hard}
 			s.left.Sub(q.Status.Used[name])
 			if !limits || !countsOurPods(q) || s.need.Cmp(s.left) <= 0 {
 				continue

@@ -173,10 +173,10 @@ func TestEndReturnsWhenNoPodIsLeft(t *testing.T) {
 	// On a node, a pod stays until its kubelet says that it has ended. Where there is no such node, Kubernetes itself removes
 	// the pod after a while.
 	pod, node := c.pods(l.Run)[0], "node-of-"+c.namespace
-	if _, err := c.admin.CoreV1().Nodes().Create(t.Context(), &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: node}}, metav1.CreateOptions{}); err != nil {
+	if _, err := c.admin.CoreV1().Nodes().Create(t.Context(), &corev1.Node{Name: node}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
-	bind := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: node}}
+	bind := &corev1.Binding{Name: pod.Name, Target: corev1.ObjectReference{Kind: "Node", Name: node}}
 	if err := c.admin.CoreV1().Pods(c.namespace).Bind(t.Context(), bind, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -283,7 +283,7 @@ func TestTheJobsServiceLeadsToItsCurrentRun(t *testing.T) {
 		t.Errorf("left of it: %v", left)
 	}
 	// Another's Service of that name stays another's.
-	theirs := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "clicks-rest"}, Spec: corev1.ServiceSpec{Selector: map[string]string{render.LabelRun: "theirs"}, Ports: []corev1.ServicePort{{Port: 80}}}}
+	theirs := &corev1.Service{Name: "clicks-rest", Spec: corev1.ServiceSpec{Selector: map[string]string{render.LabelRun: "theirs"}, Ports: []corev1.ServicePort{{Port: 80}}}}
 	if _, err := services.Create(t.Context(), theirs, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

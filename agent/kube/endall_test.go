@@ -45,7 +45,7 @@ func TestEndAllLeavesNothingOfAnyRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Theirs: labelled as ours by somebody, and named otherwise.
-	theirs := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "theirs", Labels: map[string]string{render.LabelManagedBy: render.ManagedBy, render.LabelUID: uid(1)}}}
+	theirs := &corev1.ConfigMap{Name: "theirs", Labels: map[string]string{render.LabelManagedBy: render.ManagedBy, render.LabelUID: uid(1)}}
 	if _, err := c.admin.CoreV1().ConfigMaps(c.namespace).Create(t.Context(), theirs, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

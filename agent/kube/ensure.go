@@ -205,7 +205,7 @@ func (e *ensuring) adopt(ctx context.Context, cm *corev1.ConfigMap) (*corev1.Con
 	if maps.Equal(complete.Labels, have) {
 		return cm, nil
 	}
-	bare := &corev1.ConfigMap{TypeMeta: o.ConfigMap.TypeMeta, ObjectMeta: metav1.ObjectMeta{Name: cm.Name, Namespace: cm.Namespace, Labels: want}}
+	bare := &corev1.ConfigMap{TypeMeta: o.ConfigMap.TypeMeta, Name: cm.Name, Namespace: cm.Namespace, Labels: want}
 	return complete, e.put(ctx, bare)
 }
 

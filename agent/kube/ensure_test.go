@@ -218,7 +218,7 @@ func TestADefiniteNoIsARefusal(t *testing.T) {
 	if r := refused(l); r.Kind != flink.RefusedVersion {
 		t.Errorf("a version without an image: %v", r)
 	}
-	q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: "few"}, Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"count/deployments.apps": resource.MustParse("0")}}}
+	q := &corev1.ResourceQuota{Name: "few", Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{"count/deployments.apps": resource.MustParse("0")}}}
 	if _, err := c.admin.CoreV1().ResourceQuotas(c.namespace).Create(t.Context(), q, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
@@ -322,7 +322,7 @@ func TestTheSecretIsPutBackWithWhateverElseIs(t *testing.T) {
 func bareDeployment() *appsv1.Deployment {
 	labels := map[string]string{"a": "b"}
 	return &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Name: "probe"},
+		Name: "probe",
 		Spec: appsv1.DeploymentSpec{
 			Selector: &metav1.LabelSelector{MatchLabels: labels},
 			Template: corev1.PodTemplateSpec{
@@ -362,7 +362,7 @@ func TestNothingIsMadeFromAnAnchorThatSomebodyElseWrote(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.eventually("another anchor is there", func() string {
-		again := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: forged.Labels}, Immutable: new(true), Data: maps.Clone(forged.Data)}
+		again := &corev1.ConfigMap{Name: name, Labels: forged.Labels, Immutable: new(true), Data: maps.Clone(forged.Data)}
 		again.Data["objects.json"] = strings.ReplaceAll(again.Data["objects.json"], render.DefaultJobManagerSA, "admin")
 		_, err := cms.Create(ctx, again, metav1.CreateOptions{})
 		return errText(err)

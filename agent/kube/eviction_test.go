@@ -25,7 +25,7 @@ func (c *cluster) runOn(node string, run flink.Run, pods int) {
 	})
 	api := c.admin.CoreV1().Pods(c.namespace)
 	for _, pod := range c.pods(run) {
-		bind := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: pod.Name}, Target: corev1.ObjectReference{Kind: "Node", Name: node}}
+		bind := &corev1.Binding{Name: pod.Name, Target: corev1.ObjectReference{Kind: "Node", Name: node}}
 		if err := api.Bind(c.t.Context(), bind, metav1.CreateOptions{}); err != nil {
 			c.t.Fatal(err)
 		}
@@ -48,7 +48,7 @@ func TestReplacementsAreWithheldWhileEvictedPodsStay(t *testing.T) {
 	l := launchOf(uid(1), 1)
 	l.Spec.Parallelism, l.Spec.TaskManager.Slots = 2, 1
 	a.ensure(l)
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: c.namespace}}
+	node := &corev1.Node{Name: c.namespace}
 	if _, err := c.admin.CoreV1().Nodes().Create(t.Context(), node, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

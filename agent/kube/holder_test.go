@@ -33,7 +33,7 @@ func TestWhichPodMayHoldALease(t *testing.T) {
 		"it was restarted":                {created: before, now: since(after), last: until(after)},
 		"it replaces the holder":          {created: after},
 	} {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{CreationTimestamp: tt.created}}
+		pod := &corev1.Pod{CreationTimestamp: tt.created}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{
 			{Name: render.JobManager, State: tt.now, LastTerminationState: tt.last}, {Name: "sidecar", State: since(after)},
 		}

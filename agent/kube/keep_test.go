@@ -37,16 +37,16 @@ func TestPodsThatWereRefusedAreAskedForAgain(t *testing.T) {
 	a := c.agent(c.config())
 	quotas := c.admin.CoreV1().ResourceQuotas(c.namespace)
 	none := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Name: "none"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("0")}},
+		Name: "none",
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("0")}},
 	}
 	if _, err := quotas.Create(t.Context(), none, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	c.eventually("the quota is in force", func() string {
 		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Name: "probe"},
-			Spec:       corev1.PodSpec{ServiceAccountName: render.DefaultJobManagerSA, Containers: []corev1.Container{{Name: "x", Image: "x"}}},
+			Name: "probe",
+			Spec: corev1.PodSpec{ServiceAccountName: render.DefaultJobManagerSA, Containers: []corev1.Container{{Name: "x", Image: "x"}}},
 		}
 		_, err := c.admin.CoreV1().Pods(c.namespace).Create(t.Context(), pod, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		return exceeds("none", err)

@@ -20,7 +20,7 @@ var (
 
 // jobManagerAt is a JobManager's pod that has run since before the election. Its name is its address.
 func jobManagerAt(ip string, changes ...func(*corev1.Pod)) *corev1.Pod {
-	p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: ip, UID: types.UID(ip), Labels: render.Selector(electedRun, render.JobManager)}}
+	p := &corev1.Pod{Name: ip, UID: types.UID(ip), Labels: render.Selector(electedRun, render.JobManager)}
 	p.Spec.NodeName, p.Status.PodIP = "n1", ip
 	p.Status.ContainerStatuses = []corev1.ContainerStatus{{
 		Name: render.JobManager, Ready: true,
@@ -54,8 +54,8 @@ func leaseHeldAt(host string) *corev1.ConfigMap {
 	record := fmt.Sprintf(`{"holderIdentity": "a", "acquireTime": %q, "renewTime": %q}`,
 		electedAt.Format(time.RFC3339), electedAt.Add(time.Minute).Format(time.RFC3339))
 	return &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Name: render.LeaderConfigMap(electedRun), Annotations: map[string]string{leaderAnnotation: record}},
-		Data:       map[string]string{leaderKey: "0f6c,pekko.tcp://flink@" + host + ":6123/user/rpc/resourcemanager_0"},
+		Name: render.LeaderConfigMap(electedRun), Annotations: map[string]string{leaderAnnotation: record},
+		Data: map[string]string{leaderKey: "0f6c,pekko.tcp://flink@" + host + ":6123/user/rpc/resourcemanager_0"},
 	}
 }
 

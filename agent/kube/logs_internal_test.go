@@ -29,9 +29,9 @@ func TestTheEndOfALogOutlivesItsPod(t *testing.T) {
 	}
 	run := flink.Run{UID: strings.Repeat("a", 32), Term: 1, Run: 2}
 	pod := func(name string, age time.Duration) *corev1.Pod {
-		p := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		p := &corev1.Pod{
 			Name: name, Namespace: "jobs", Labels: render.Selector(run, render.TaskManager), CreationTimestamp: metav1.NewTime(time.Now().Add(-age)),
-		}}
+		}
 		p.Labels[render.LabelManagedBy] = render.ManagedBy
 		if err := r.spaces["jobs"].pods.GetIndexer().Add(p); err != nil {
 			t.Fatal(err)

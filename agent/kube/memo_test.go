@@ -5,11 +5,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 func TestANameThatSomebodyElseHadIsAskedForAgain(t *testing.T) {
-	svc := &corev1.Service{TypeMeta: metav1.TypeMeta{Kind: "Service"}, ObjectMeta: metav1.ObjectMeta{Name: "clicks-rest"}}
+	svc := &corev1.Service{Kind: "Service", Name: "clicks-rest"}
 	at := time.Date(2026, 11, 24, 12, 0, 0, 0, time.UTC)
 	var m memo
 	if m.foreign("team", svc, at) {

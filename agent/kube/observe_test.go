@@ -26,7 +26,7 @@ func TestQuotasAreTheRoomAndSayWhyPodsAreNotMade(t *testing.T) {
 		"jobs": {corev1.ResourceLimitsMemory: resource.MustParse("5Gi"), corev1.ResourceRequestsMemory: resource.MustParse("4Gi")},
 		"pods": {corev1.ResourcePods: resource.MustParse("1"), corev1.ResourceServicesNodePorts: resource.MustParse("0")}, // the latter to be tried
 	} {
-		q := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: corev1.ResourceQuotaSpec{Hard: hard}}
+		q := &corev1.ResourceQuota{Name: name, Spec: corev1.ResourceQuotaSpec{Hard: hard}}
 		if _, err := c.admin.CoreV1().ResourceQuotas(c.namespace).Create(t.Context(), q, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
@@ -44,7 +44,7 @@ func TestQuotasAreTheRoomAndSayWhyPodsAreNotMade(t *testing.T) {
 	}
 	c.eventually("the tightest counts", is)
 	c.eventually("quotas are in force", func() string {
-		probe := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "probe"}, Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeNodePort, Ports: []corev1.ServicePort{{Port: 80}}}}
+		probe := &corev1.Service{Name: "probe", Spec: corev1.ServiceSpec{Type: corev1.ServiceTypeNodePort, Ports: []corev1.ServicePort{{Port: 80}}}}
 		_, err := c.admin.CoreV1().Services(c.namespace).Create(t.Context(), probe, metav1.CreateOptions{DryRun: []string{metav1.DryRunAll}})
 		return exceeds("pods", err)
 	})

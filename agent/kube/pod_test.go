@@ -22,7 +22,7 @@ var noon = time.Date(2026, 3, 4, 12, 0, 0, 0, time.UTC)
 // jobManagerPod is a pod on node n1 that works.
 func jobManagerPod(change func(*corev1.Pod)) *corev1.Pod {
 	p := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "p", Namespace: "team", CreationTimestamp: metav1.NewTime(noon), Labels: map[string]string{render.LabelComponent: render.JobManager}},
+		Name: "p", Namespace: "team", CreationTimestamp: metav1.NewTime(noon), Labels: map[string]string{render.LabelComponent: render.JobManager},
 		Spec: corev1.PodSpec{
 			NodeName:       "n1",
 			InitContainers: []corev1.Container{{Name: jarContainer, Image: "flink:x"}},
@@ -276,7 +276,7 @@ func TestEachWantedReplicaIsAProcessAsLongAsItsDeploymentIsThere(t *testing.T) {
 	quota := &appsv1.Deployment{Status: appsv1.DeploymentStatus{Conditions: []appsv1.DeploymentCondition{{
 		Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue, Message: `pods "x" is forbidden: exceeded quota: jobs`,
 	}}}}
-	going := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{DeletionTimestamp: new(metav1.NewTime(noon))}}
+	going := &appsv1.Deployment{DeletionTimestamp: new(metav1.NewTime(noon))}
 	pod := jobManagerPod(nil)
 	for name, c := range map[string]struct {
 		d       *appsv1.Deployment
@@ -335,9 +335,9 @@ func TestAContainerThatIsLongInTheMakingIsFound(t *testing.T) {
 func TestTheTightestQuotaIsTheRoom(t *testing.T) {
 	quota := func(name string, hard, used string, scopes ...corev1.ResourceQuotaScope) *corev1.ResourceQuota {
 		return &corev1.ResourceQuota{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
-			Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse(hard)}, Scopes: scopes},
-			Status:     corev1.ResourceQuotaStatus{Used: corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse(used)}},
+			Name:   name,
+			Spec:   corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse(hard)}, Scopes: scopes},
+			Status: corev1.ResourceQuotaStatus{Used: corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse(used)}},
 		}
 	}
 	if got := roomOf("team", nil, 5); got != (flink.Room{}) {
@@ -366,7 +366,7 @@ func TestHighAvailabilityDataOfBothMajorsIsRead(t *testing.T) {
 			}
 			data[k] = v
 		}
-		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data}
+		return &corev1.ConfigMap{Name: name, Data: data}
 	}
 	leader, pointers := render.LeaderConfigMap(run), render.CheckpointConfigMap(run)
 	for name, c := range map[string]struct {
@@ -427,10 +427,10 @@ func TestALeaseIsRenewedByTheClockOfWhoLooks(t *testing.T) {
 	r, s := &Runtime{}, &space{namespace: "n"}
 	look := func(behind time.Duration, renewed time.Time) time.Time {
 		t.Helper()
-		cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+		cm := &corev1.ConfigMap{
 			Name: render.LeaderConfigMap(run), UID: types.UID(fmt.Sprint(behind)),
 			Annotations: map[string]string{leaderAnnotation: fmt.Sprintf(`{"renewTime":%q}`, renewed.Add(-behind).UTC().Format(time.RFC3339Nano))},
-		}}
+		}
 		o, err := r.observed(t.Context(), s, &seen{run: run, ha: []*corev1.ConfigMap{cm}})
 		if err != nil || o.HA == nil {
 			t.Fatalf("%+v, %v", o.HA, err)

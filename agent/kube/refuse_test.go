@@ -10,14 +10,13 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
 func TestAnObjectIsRefusedForWhatItIsAndNotForWhatPasses(t *testing.T) {
-	d := &appsv1.Deployment{TypeMeta: metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"}, ObjectMeta: metav1.ObjectMeta{Name: "j1-t1-r1-jm"}}
+	d := &appsv1.Deployment{APIVersion: "apps/v1", Kind: "Deployment", Name: "j1-t1-r1-jm"}
 	gr := schema.GroupResource{Group: "apps", Resource: "deployments"}
 	for words, refused := range map[string]bool{
 		`violates PodSecurity "restricted:latest": runAsNonRoot != true`:                                        true,
@@ -38,7 +37,7 @@ func TestAnObjectIsRefusedForWhatItIsAndNotForWhatPasses(t *testing.T) {
 
 func TestAnObjectThatIsTooLargeIsRefusedByNameAndSize(t *testing.T) {
 	cm := &corev1.ConfigMap{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"}, ObjectMeta: metav1.ObjectMeta{Name: "j1-t1-r1", Namespace: "team"},
+		APIVersion: "v1", Kind: "ConfigMap", Name: "j1-t1-r1", Namespace: "team",
 		Data: map[string]string{"config.yaml": strings.Repeat("x", 2<<20)},
 	}
 	gr := schema.GroupResource{Resource: "configmaps"}

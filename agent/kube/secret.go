@@ -108,8 +108,8 @@ func (r *Runtime) putKeysBack(ctx context.Context) {
 // createMaster makes the Secret of the master secret.
 func (r *Runtime) createMaster(ctx context.Context, master []byte) (*corev1.Secret, error) {
 	return r.client.CoreV1().Secrets(r.cfg.Namespace).Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: r.cfg.Keys, Labels: map[string]string{render.LabelManagedBy: render.ManagedBy}},
-		Type:       corev1.SecretTypeOpaque, Immutable: new(true), Data: map[string][]byte{masterKey: master},
+		Name: r.cfg.Keys, Labels: map[string]string{render.LabelManagedBy: render.ManagedBy},
+		Type: corev1.SecretTypeOpaque, Immutable: new(true), Data: map[string][]byte{masterKey: master},
 	}, metav1.CreateOptions{FieldManager: Manager})
 }
 

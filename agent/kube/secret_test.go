@@ -60,7 +60,7 @@ func (o *oneSecret) RoundTrip(r *http.Request) (*http.Response, error) {
 		code, answer = http.StatusCreated, made
 	case o.get() == nil:
 		code = http.StatusNotFound
-		answer = metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure, Code: http.StatusNotFound, Reason: metav1.StatusReasonNotFound}
+		answer = metav1.Status{Kind: "Status", APIVersion: "v1", Status: metav1.StatusFailure, Code: http.StatusNotFound, Reason: metav1.StatusReasonNotFound}
 	}
 	text, err := json.Marshal(answer)
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 func (c *cluster) strand(run flink.Run, component string) (name string) {
 	c.t.Helper()
 	ctx, core := c.t.Context(), c.admin.CoreV1()
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "dead-" + c.namespace}}
+	node := &corev1.Node{Name: "dead-" + c.namespace}
 	if _, err := core.Nodes().Create(ctx, node, metav1.CreateOptions{}); err != nil {
 		c.t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func (c *cluster) strand(run flink.Run, component string) (name string) {
 		}
 		return "there is none"
 	})
-	binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: name}, Target: corev1.ObjectReference{Kind: "Node", Name: node.Name}}
+	binding := &corev1.Binding{Name: name, Target: corev1.ObjectReference{Kind: "Node", Name: node.Name}}
 	if err := core.Pods(c.namespace).Bind(ctx, binding, metav1.CreateOptions{}); err != nil {
 		c.t.Fatal(err)
 	}

@@ -55,7 +55,7 @@ func TestRightsThatWereTakenAwayAreNamedAndTakenUpAgain(t *testing.T) {
 		}
 		return ""
 	})
-	again := &rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Name: binding.Name}, RoleRef: binding.RoleRef, Subjects: binding.Subjects}
+	again := &rbacv1.RoleBinding{Name: binding.Name, RoleRef: binding.RoleRef, Subjects: binding.Subjects}
 	if _, err := bindings.Create(t.Context(), again, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

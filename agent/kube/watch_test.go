@@ -29,7 +29,7 @@ func (e *expiring) list(context.Context, metav1.ListOptions) (runtime.Object, er
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.last = time.Now()
-	return &corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}, nil
+	return &corev1.ConfigMapList{ResourceVersion: "1"}, nil
 }
 
 func (e *expiring) watch(_ context.Context, o metav1.ListOptions) (watch.Interface, error) {

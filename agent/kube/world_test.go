@@ -75,12 +75,12 @@ func newCluster(t testing.TB) *cluster {
 		Agent: render.Peer{Namespace: c.own, Labels: map[string]string{"app": "agent"}},
 	}
 	for _, name := range []string{c.own, c.namespace} {
-		if _, err := c.admin.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{}); err != nil {
+		if _, err := c.admin.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{Name: name}, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	for _, account := range []string{render.DefaultJobManagerSA, render.DefaultTaskManagerSA} {
-		sa := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: account}}
+		sa := &corev1.ServiceAccount{Name: account}
 		if _, err := c.admin.CoreV1().ServiceAccounts(c.namespace).Create(t.Context(), sa, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
@@ -330,10 +330,10 @@ func (c *cluster) flinkMaps(run flink.Run, checkpoints ...int64) {
 		render.LeaderConfigMap(run):     {"leader.dispatcher": "x", "executionPlan-" + run.JobID(): "rO0ABXNy"},
 		render.CheckpointConfigMap(run): record,
 	} {
-		cm := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+		cm := &corev1.ConfigMap{
 			Name: name, Labels: render.HighAvailabilitySelector(run),
-			Annotations: map[string]string{"control-plane.alpha.kubernetes.io/leader": `{"holderIdentity":"a","leaseDuration":15.0,"acquireTime":"2126-01-02T03:04:05.678901Z","renewTime":"2026-01-02T03:14:05.678901Z","leaderTransitions":1}`},
-		}, Data: data}
+			Annotations: map[string]string{"control-plane.alpha.kubernetes.io/leader": `{"holderIdentity":"a","leaseDuration":15.0,"acquireTime":"2126-01-02T03:04:05.678901Z","renewTime":"2026-01-02T03:14:05.678901Z","leaderTransitions":1}`}, Data: data,
+		}
 		if _, err := c.admin.CoreV1().ConfigMaps(c.namespace).Create(c.t.Context(), cm, metav1.CreateOptions{}); err != nil {
 			c.t.Fatal(err)
 		}

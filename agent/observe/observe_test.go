@@ -83,7 +83,7 @@ func order() flink.Order {
 
 // over is the memory of a run that is over and whose directories were not read yet.
 func over(stopDir string) plan.Memory {
-	return plan.Memory{Current: &plan.RunRecord{Run: run1, Stopping: plan.Stopping{StopDir: stopDir}, Spec: order().Spec, End: &plan.End{Kind: plan.EndLost}}}
+	return plan.Memory{Current: &plan.RunRecord{Run: run1, StopDir: stopDir, Spec: order().Spec, End: &plan.End{Kind: plan.EndLost}}}
 }
 
 func TestWhatCannotBeSeenAtAllIsAnErrorAndNeverAnEmptyPlace(t *testing.T) {
@@ -146,7 +146,7 @@ func TestADeadJobManagerIsNotAsked(t *testing.T) {
 
 func TestTheTriggerUnderWayIsAskedFor(t *testing.T) {
 	p := &place{runs: alive(), rest: flink.REST{Reachable: true}}
-	m := plan.Memory{Current: &plan.RunRecord{Run: run1, Stopping: plan.Stopping{StopTrigger: "t1"}, Spec: order().Spec}}
+	m := plan.Memory{Current: &plan.RunRecord{Run: run1, StopTrigger: "t1", Spec: order().Spec}}
 	if _, err := observer(p).Observe(t.Context(), order(), m); err != nil {
 		t.Fatal(err)
 	}

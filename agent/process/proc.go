@@ -129,11 +129,11 @@ func startOf(stat []byte) (start string, alive bool) {
 
 // fieldsOf are those of a line of /proc/<pid>/stat behind the command, which may hold blanks and brackets.
 func fieldsOf(stat []byte) []string {
-	end := bytes.LastIndexByte(stat, ')')
-	if end < 0 {
+	_, after, ok := bytes.CutLast(stat, []byte{')'})
+	if !ok {
 		return nil
 	}
-	return strings.Fields(string(stat[end+1:]))
+	return strings.Fields(string(after))
 }
 
 // signal sends sig to the very process that was found. A process that has ended

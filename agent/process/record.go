@@ -178,18 +178,10 @@ func (d runDir) forget(r role) error {
 
 // parseRun reads a run back from its name <uid>-t<term>-r<run>.
 func parseRun(name string) (flink.Run, bool) {
-	rest, run, ok1 := cutLast(name, "-r")
-	uid, term, ok2 := cutLast(rest, "-t")
+	rest, run, ok1 := strings.CutLast(name, "-r")
+	uid, term, ok2 := strings.CutLast(rest, "-t")
 	t, err1 := strconv.ParseInt(term, 10, 32)
 	n, err2 := strconv.ParseInt(run, 10, 32)
 	r := flink.Run{UID: uid, Term: int32(t), Run: int32(n)}
 	return r, ok1 && ok2 && err1 == nil && err2 == nil && uid != "" && r.Name() == name
-}
-
-func cutLast(s, sep string) (before, after string, ok bool) {
-	i := strings.LastIndex(s, sep)
-	if i < 0 {
-		return s, "", false
-	}
-	return s[:i], s[i+len(sep):], true
 }

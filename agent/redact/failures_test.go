@@ -87,7 +87,7 @@ func TestWithClassesOnlyNoTextOfAJobIsReported(t *testing.T) {
 func TestASlotThatASecretNamesIsMasked(t *testing.T) {
 	seen := failing()
 	seen.Runs[0].REST.Job.Sources = &flink.SourcesObserved{All: []flink.SourceObserved{
-		{Source: flink.Source{Slot: planted}, Gap: flink.Finding{Origin: planted}}, {Source: flink.Source{Slot: "orders"}},
+		{Slot: planted, Gap: flink.Finding{Origin: planted}}, {Slot: "orders"},
 	}}
 	got := redact.New(&jobManager{}, nil).Observed(t.Context(), withSecrets, seen).Runs[0].REST.Job.Sources.All
 	if got[0].Slot != "***" || got[0].Gap.Origin != "***" || got[1].Slot != "orders" {

@@ -55,7 +55,8 @@ func (r *rendering) filesVolume() corev1.Volume {
 		}
 		sources = append(sources, s)
 	}
-	return corev1.Volume{Name: volumeFiles, VolumeSource: corev1.VolumeSource{
+	return corev1.Volume{
+		Name:      volumeFiles,
 		Projected: &corev1.ProjectedVolumeSource{Sources: sources, DefaultMode: new(int32(0o440))},
-	}}
+	}
 }

@@ -60,10 +60,10 @@ func (r *rendering) jobManagerPod() corev1.PodSpec {
 	}
 	probe(&c, portNameREST)
 	c.VolumeMounts = append(c.VolumeMounts, corev1.VolumeMount{Name: volumeKeys, MountPath: keysDir, ReadOnly: true})
-	p.Volumes = append(p.Volumes, corev1.Volume{Name: volumeKeys, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+	p.Volumes = append(p.Volumes, corev1.Volume{Name: volumeKeys, Secret: &corev1.SecretVolumeSource{
 		SecretName: r.names.rest(), DefaultMode: new(int32(0o440)),
 		Items: []corev1.KeyToPath{{Key: KeyStore, Path: KeyStore}, {Key: TrustStore, Path: TrustStore}},
-	}}})
+	}})
 	p.InitContainers = []corev1.Container{r.jarLoader()}
 	p.Containers = []corev1.Container{c}
 	return p
@@ -102,7 +102,7 @@ func (r *rendering) pod(account string) corev1.PodSpec {
 		ShareProcessNamespace: new(true),
 		Volumes: []corev1.Volume{
 			configMapVolume(volumeConf, string(r.names), keyConfig, keyLog4j, keyPlugins, keyClassPath),
-			{Name: volumeTmp, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{SizeLimit: &size}}},
+			{Name: volumeTmp, EmptyDir: &corev1.EmptyDirVolumeSource{SizeLimit: &size}},
 			r.launcherVolume(),
 		},
 	}
@@ -118,12 +118,12 @@ func (r *rendering) pod(account string) corev1.PodSpec {
 // configMapVolume holds some of a ConfigMap's data as files.
 func configMapVolume(name, configMap string, keys ...string) corev1.Volume {
 	source := corev1.ConfigMapVolumeSource{
-		LocalObjectReference: corev1.LocalObjectReference{Name: configMap}, DefaultMode: new(int32(0o444)),
+		Name: configMap, DefaultMode: new(int32(0o444)),
 	}
 	for _, key := range keys {
 		source.Items = append(source.Items, corev1.KeyToPath{Key: key, Path: key})
 	}
-	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{ConfigMap: &source}}
+	return corev1.Volume{Name: name, ConfigMap: &source}
 }
 
 // container is one JVM, started by itself: no entrypoint of an image, no script, no shell.
@@ -232,6 +232,6 @@ func fieldEnv(name, field string) corev1.EnvVar {
 
 func secretEnv(name, secret, key string) corev1.EnvVar {
 	return corev1.EnvVar{Name: name, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
-		LocalObjectReference: corev1.LocalObjectReference{Name: secret}, Key: key,
+		Name: secret, Key: key,
 	}}}
 }

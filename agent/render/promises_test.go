@@ -12,6 +12,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"pgregory.net/rapid"
 	"sigs.k8s.io/yaml"
@@ -246,13 +247,13 @@ func TestNamesAreLegalForEveryJob(t *testing.T) {
 			}
 			for _, labels := range all {
 				for k, v := range labels {
-					if bad := append(validation.IsQualifiedName(k), validation.IsValidLabelValue(v)...); len(bad) > 0 {
+					if bad := append(content.IsLabelKey(k), content.IsLabelValue(v)...); len(bad) > 0 {
 						t.Fatalf("label %s=%q: %v", k, v, bad)
 					}
 				}
 			}
 		}
-		if bad := validation.IsValidLabelValue(render.Name(l.Run)); len(bad) > 0 {
+		if bad := content.IsLabelValue(render.Name(l.Run)); len(bad) > 0 {
 			t.Fatalf("cluster id: %v", bad)
 		}
 		for _, flinks := range []string{render.LeaderConfigMap(l.Run), render.CheckpointConfigMap(l.Run)} {
@@ -354,9 +355,10 @@ func TestRefusalsNameTheFieldAndTheRemedy(t *testing.T) {
 func TestStateOnAVolumeOfThePlaceIsTaken(t *testing.T) {
 	volume := func(component string) corev1.PodTemplateSpec {
 		return corev1.PodTemplateSpec{Spec: corev1.PodSpec{
-			Volumes: []corev1.Volume{{Name: "nfs", VolumeSource: corev1.VolumeSource{
+			Volumes: []corev1.Volume{{
+				Name:                  "nfs",
 				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: "state"},
-			}}},
+			}},
 			Containers: []corev1.Container{{Name: component, VolumeMounts: []corev1.VolumeMount{{Name: "nfs", MountPath: "/state"}}}},
 		}}
 	}

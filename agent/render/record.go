@@ -106,9 +106,7 @@ func ObjectsOf(anchor *corev1.ConfigMap) (Objects, error) {
 	}
 	o := Objects{ConfigMap: &corev1.ConfigMap{
 		TypeMeta: typeMeta("v1", "ConfigMap"),
-		ObjectMeta: metav1.ObjectMeta{
-			Name: anchor.Name, Namespace: anchor.Namespace, Labels: maps.Clone(anchor.Labels), Annotations: maps.Clone(anchor.Annotations),
-		},
+		Name:     anchor.Name, Namespace: anchor.Namespace, Labels: maps.Clone(anchor.Labels), Annotations: maps.Clone(anchor.Annotations),
 		Data: maps.Clone(anchor.Data), BinaryData: maps.Clone(anchor.BinaryData),
 	}}
 	for _, body := range bodies {

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/waterwheel-io/waterwheel/agent/render"
@@ -56,10 +55,8 @@ func place(change func(*render.Place)) render.Place {
 // customers is a pod template as a platform team writes it.
 func customers(component string) corev1.PodTemplateSpec {
 	return corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{
-			Labels:      map[string]string{"cost-centre": "42"},
-			Annotations: map[string]string{"sidecar.example.org/inject": "false"},
-		},
+		Labels:      map[string]string{"cost-centre": "42"},
+		Annotations: map[string]string{"sidecar.example.org/inject": "false"},
 		Spec: corev1.PodSpec{
 			NodeSelector:              map[string]string{"pool": "streams"},
 			Tolerations:               []corev1.Toleration{{Key: "streams", Operator: corev1.TolerationOpExists}},
@@ -67,8 +64,8 @@ func customers(component string) corev1.PodTemplateSpec {
 			PriorityClassName:         "streams",
 			ImagePullSecrets:          []corev1.LocalObjectReference{{Name: "pull"}},
 			Volumes: []corev1.Volume{
-				{Name: "certs", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{LocalObjectReference: corev1.LocalObjectReference{Name: "kafka-certs"}}}},
-				{Name: "spool", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+				{Name: "certs", ConfigMap: &corev1.ConfigMapVolumeSource{Name: "kafka-certs"}},
+				{Name: "spool", EmptyDir: &corev1.EmptyDirVolumeSource{}},
 			},
 			InitContainers: []corev1.Container{{Name: "prepare", Image: "registry.example.org/prepare:1", Resources: some()}},
 			Containers: []corev1.Container{

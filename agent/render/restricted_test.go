@@ -128,10 +128,10 @@ func TestATemplateThatLoosensOrOverridesIsRefusedByField(t *testing.T) {
 			p.Annotations["container.apparmor.security.beta.kubernetes.io/x"] = "unconfined"
 		},
 		"spec.volumes[host]": func(p *corev1.PodTemplateSpec) {
-			p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: "host", VolumeSource: corev1.VolumeSource{HostPath: &corev1.HostPathVolumeSource{Path: "/"}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: "host", HostPath: &corev1.HostPathVolumeSource{Path: "/"}})
 		},
 		"spec.volumes[tmp]": func(p *corev1.PodTemplateSpec) {
-			p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: "tmp", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}})
+			p.Spec.Volumes = append(p.Spec.Volumes, corev1.Volume{Name: "tmp", EmptyDir: &corev1.EmptyDirVolumeSource{}})
 		},
 		"spec.containers[jobmanager].image:":     flinks(func(c *corev1.Container) { c.Image = "other" }),
 		"spec.containers[jobmanager].command:":   flinks(func(c *corev1.Container) { c.Command = []string{"sh"} }),
@@ -171,7 +171,7 @@ func TestATemplateThatLoosensOrOverridesIsRefusedByField(t *testing.T) {
 		"spec.containers[extra].ports[80].hostPort:": sidecar(func(c *corev1.Container) { c.Ports = []corev1.ContainerPort{{ContainerPort: 80, HostPort: 80}} }),
 		"spec.containers[extra].volumeMounts[/k]":    sidecar(func(c *corev1.Container) { c.VolumeMounts = []corev1.VolumeMount{{Name: "rest-keys", MountPath: "/k"}} }),
 		"calls host 169.254.169.254": sidecar(func(c *corev1.Container) {
-			c.LivenessProbe = &corev1.Probe{ProbeHandler: corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Host: "169.254.169.254", Port: intstr.FromInt32(80)}}}
+			c.LivenessProbe = &corev1.Probe{TCPSocket: &corev1.TCPSocketAction{Host: "169.254.169.254", Port: intstr.FromInt32(80)}}
 		}),
 		"spec.initContainers[jar]": func(p *corev1.PodTemplateSpec) {
 			p.Spec.InitContainers = append(p.Spec.InitContainers, corev1.Container{Name: "jar", Image: "x"})

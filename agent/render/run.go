@@ -177,8 +177,8 @@ const deadline = 3600
 // deployment keeps pods of one component. Recreate, since a surge would take more than was declared.
 func (r *rendering) deployment(name, component string, replicas int32, pod corev1.PodSpec, more corev1.PodTemplateSpec) (*appsv1.Deployment, error) {
 	template := corev1.PodTemplateSpec{
-		ObjectMeta: metav1.ObjectMeta{Labels: labels(r.launch, r.place.Cluster, component), Annotations: r.annotations()},
-		Spec:       pod,
+		Labels: labels(r.launch, r.place.Cluster, component), Annotations: r.annotations(),
+		Spec: pod,
 	}
 	if err := merge(&template, more, component); err != nil {
 		return nil, err

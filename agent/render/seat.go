@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
@@ -91,9 +90,7 @@ func SeatRecord(m flink.Member, p Place) (*corev1.ConfigMap, error) {
 	}
 	return &corev1.ConfigMap{
 		TypeMeta: typeMeta("v1", "ConfigMap"),
-		ObjectMeta: metav1.ObjectMeta{
-			Name: SeatName(m.Launch.Run), Namespace: p.Namespace, Labels: labels(m.Launch, p.Cluster, ""), Annotations: facts(m.Launch),
-		},
+		Name:     SeatName(m.Launch.Run), Namespace: p.Namespace, Labels: labels(m.Launch, p.Cluster, ""), Annotations: facts(m.Launch),
 		Data: map[string]string{keySeat: string(text)}, Immutable: new(true),
 	}, nil
 }

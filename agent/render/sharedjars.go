@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/waterwheel-io/waterwheel/agent/launcher"
 	"github.com/waterwheel-io/waterwheel/agent/launcher/sql"
@@ -53,9 +52,7 @@ func (j SharedJar) ConfigMap(namespace string) *corev1.ConfigMap {
 	}
 	return &corev1.ConfigMap{
 		TypeMeta: typeMeta("v1", "ConfigMap"),
-		ObjectMeta: metav1.ObjectMeta{
-			Name: j.Name(), Namespace: namespace, Labels: map[string]string{LabelManagedBy: ManagedBy, LabelJar: j.File},
-		},
+		Name:     j.Name(), Namespace: namespace, Labels: map[string]string{LabelManagedBy: ManagedBy, LabelJar: j.File},
 		Immutable: new(true), BinaryData: map[string][]byte{j.File: content},
 	}
 }
@@ -137,11 +134,11 @@ func (r *rendering) launcherVolume() corev1.Volume {
 	volume := corev1.ProjectedVolumeSource{DefaultMode: new(int32(0o444))}
 	for _, part := range r.listJarParts() {
 		volume.Sources = append(volume.Sources, corev1.VolumeProjection{ConfigMap: &corev1.ConfigMapProjection{
-			LocalObjectReference: corev1.LocalObjectReference{Name: part.Name()},
-			Items:                []corev1.KeyToPath{{Key: part.File, Path: part.File}},
+			Name:  part.Name(),
+			Items: []corev1.KeyToPath{{Key: part.File, Path: part.File}},
 		}})
 	}
-	return corev1.Volume{Name: volumeLauncher, VolumeSource: corev1.VolumeSource{Projected: &volume}}
+	return corev1.Volume{Name: volumeLauncher, Projected: &volume}
 }
 
 // checkedCopyScript joins the parts of one of the agent's jars into a copy, and ends the shell if the copy has another digest.

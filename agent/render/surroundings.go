@@ -52,7 +52,7 @@ func variables(s flink.Spec, n names) []corev1.EnvVar {
 			e = secretEnv(v.Name, v.Secret.Name, v.Secret.Key)
 		case v.ConfigMap != flink.KeyOf{}:
 			e.ValueFrom = &corev1.EnvVarSource{ConfigMapKeyRef: &corev1.ConfigMapKeySelector{
-				LocalObjectReference: corev1.LocalObjectReference{Name: v.ConfigMap.Name}, Key: v.ConfigMap.Key,
+				Name: v.ConfigMap.Name, Key: v.ConfigMap.Key,
 			}}
 		default:
 			e.Value = strings.ReplaceAll(v.Value, "$(", "$$(") // it is text, here as on a host

@@ -44,7 +44,7 @@ func (r *rendering) addTemplate() error {
 // checkTemplate refuses what only the owner of the cluster may set, and Secrets that are not the job's. merge refuses the rest.
 func (p Place) checkTemplate(t corev1.PodTemplateSpec) error {
 	s := t.Spec
-	if account := cmp.Or(s.ServiceAccountName, s.DeprecatedServiceAccount); account != "" {
+	if account := cmp.Or(s.ServiceAccountName, s.DeprecatedServiceAccount); account != "" { //nolint:staticcheck // a template can still have the old field
 		return fmt.Errorf("spec.serviceAccountName: %q: cannot be set in the pod template: set spec.serviceAccount of the job", account)
 	}
 	left := corev1.PodSpec{

@@ -34,8 +34,8 @@ func TestNothingGetsAroundTheListOfWhatJobsMaySet(t *testing.T) {
 	} {
 		owners := place(func(p *render.Place) {
 			p.TaskManager.Spec.Volumes = []corev1.Volume{
-				{Name: "keys", VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: "shipper"}}},
-				{Name: "rules", VolumeSource: corev1.VolumeSource{ConfigMap: &corev1.ConfigMapVolumeSource{}}},
+				{Name: "keys", Secret: &corev1.SecretVolumeSource{SecretName: "shipper"}},
+				{Name: "rules", ConfigMap: &corev1.ConfigMapVolumeSource{}},
 			}
 		})
 		l := launch(func(l *flink.Launch) { l.Spec.PodTemplate, l.Spec.Env = c.spec.PodTemplate, c.spec.Env })

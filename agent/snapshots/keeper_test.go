@@ -161,14 +161,14 @@ func TestAJobThatMovedWhileOnTrialKeepsItsSnapshotsUntilItSettles(t *testing.T) 
 		s, w := newStorage(all...), newWorld(flink.Snapshots{Keep: 1})
 		c := w.memory.Current
 		c.Generation, c.Spec.UpgradeMode = 2, flink.UpgradeSavepoint
-		good := plan.Version{Wanted: plan.Wanted{Generation: 1}, Spec: c.Spec}
+		good := plan.Version{Generation: 1, Spec: c.Spec}
 		c.Spec.Jar.EntryClass = "Edited"
 		w.memory.Stable = &plan.StableRecord{Version: good}
 		k := w.keeper(s)
 		if w.live(t, k, time.Minute); len(names(s)) != len(all) {
 			t.Errorf("on trial, only %q are left", names(s))
 		}
-		w.memory.Stable = &plan.StableRecord{Version: plan.Version{Wanted: plan.Wanted{Generation: 2}, Spec: c.Spec}}
+		w.memory.Stable = &plan.StableRecord{Generation: 2, Spec: c.Spec}
 		w.live(t, k, time.Hour)
 		if got, want := names(s), []string{"savepoints/t1-r4-0", "t1/r4", "t1/r5"}; !slices.Equal(got, want) {
 			t.Errorf("after it has settled, %q are left, want %q", got, want)

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/waterwheel-io/waterwheel/e2e/bench/contest"
 	"github.com/waterwheel-io/waterwheel/e2e/bench/hubs"
 	"github.com/waterwheel-io/waterwheel/e2e/bench/measure"
 )
@@ -32,7 +31,7 @@ func (o options) systems(ctx context.Context, dir string) ([]system, error) {
 			return measure.Hub(ctx, measure.Config{
 				Seeds: seeds, Dir: filepath.Join(dir, fmt.Sprint("hub-", i)),
 				Layout: o.layout, Starts: o.starts, Agents: o.agents,
-				Plan: contest.Plan{Effort: o.effort, Report: report, Wanted: func(step string) bool { return slices.Contains(o.only, step) }},
+				Effort: o.effort, Report: report, Wanted: func(step string) bool { return slices.Contains(o.only, step) },
 			})
 		}})
 	}

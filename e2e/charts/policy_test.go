@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/waterwheel-io/waterwheel/agent"
-	"github.com/waterwheel-io/waterwheel/agent/policy"
 )
 
 func TestTheAgentGetsThePolicyOfItsOwner(t *testing.T) {
@@ -19,7 +18,7 @@ func TestTheAgentGetsThePolicyOfItsOwner(t *testing.T) {
 	if got := agentConfig(t, c, c.render(t)).Jobs; got.Fingerprint() != "" {
 		t.Errorf("the defaults forbid something: %+v", got)
 	}
-	want := agent.PolicyConfig{Lists: policy.Lists{Images: []string{"registry.example.org/flink"}, Jars: []string{"maven:org.example"}, StateRoots: []string{}}}
+	want := agent.PolicyConfig{Images: []string{"registry.example.org/flink"}, Jars: []string{"maven:org.example"}, StateRoots: []string{}}
 	want.FailureTexts, want.WeeklyCheck = agent.TextsClass, new(false)
 	got := agentConfig(t, c, c.render(t, "--set-json", `jobs={"images":["registry.example.org/flink"],"jars":["maven:org.example"],"stateRoots":[],"failureTexts":"class","weeklyCheck":false}`)).Jobs
 	if diff := cmp.Diff(want, got); diff != "" {

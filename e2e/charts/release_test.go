@@ -67,7 +67,7 @@ func (r release) run(namespace, job string) (end func()) {
 	r.t.Helper()
 	labels := map[string]string{"waterwheel.dev/job": job}
 	deployments := r.client.AppsV1().Deployments(namespace)
-	if _, err := deployments.Create(r.t.Context(), &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{Name: job, Labels: labels}, Spec: appsv1.DeploymentSpec{
+	if _, err := deployments.Create(r.t.Context(), &appsv1.Deployment{Name: job, Labels: labels, Spec: appsv1.DeploymentSpec{
 		Selector: &metav1.LabelSelector{MatchLabels: labels},
 		Template: corev1.PodTemplateSpec{
 			ObjectMeta: metav1.ObjectMeta{Labels: labels},
@@ -218,7 +218,7 @@ func (r release) awaitRight(user, namespace string) {
 func TestWhoHasNamespacesAloneInstalls(t *testing.T) {
 	r := newRelease(t)
 	if _, err := r.client.RbacV1().ClusterRoles().Create(t.Context(), &rbacv1.ClusterRole{
-		ObjectMeta: metav1.ObjectMeta{Name: "waterwheel-flinkjobs"},
+		Name: "waterwheel-flinkjobs",
 		Rules: []rbacv1.PolicyRule{{
 			APIGroups: []string{"agent.waterwheel.dev"}, Resources: []string{"flinkjobs", "flinkjobs/status"},
 			Verbs: []string{"get", "list", "watch", "create", "update", "patch", "delete"},
@@ -227,15 +227,15 @@ func TestWhoHasNamespacesAloneInstalls(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, ns := range []string{agentSpace, "streams"} {
-		if _, err := r.client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: ns}}, metav1.CreateOptions{}); err != nil {
+		if _, err := r.client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{Name: ns}, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
 		// the parts of admin, which a controller would put together
 		for _, role := range []string{"system:aggregate-to-admin", "system:aggregate-to-edit", "system:aggregate-to-view", "waterwheel-flinkjobs"} {
 			if _, err := r.client.RbacV1().RoleBindings(ns).Create(t.Context(), &rbacv1.RoleBinding{
-				ObjectMeta: metav1.ObjectMeta{Name: role},
-				RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role},
-				Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: "jo"}},
+				Name:     role,
+				RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role},
+				Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: "jo"}},
 			}, metav1.CreateOptions{}); err != nil {
 				t.Fatal(err)
 			}
@@ -265,7 +265,7 @@ func TestAnUpgradeKeepsTheMetadataThatJobsHad(t *testing.T) {
 		}
 		return p
 	}
-	if _, err := r.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "shop"}}, metav1.CreateOptions{}); err != nil {
+	if _, err := r.client.CoreV1().Namespaces().Create(ctx, &corev1.Namespace{Name: "shop"}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	if p := policy(",tenants[0].networkPolicy.metadata=true"); len(p.Spec.Egress) != 1 || p.Spec.Egress[0].To != nil || p.Spec.Egress[0].Ports != nil {

@@ -41,5 +41,5 @@ func (measured) TriedTables(context.Context, string, string) ([]trial.Table, err
 		{new(strings.Repeat("long", 1000)), new("4")},
 	}}
 
-	return []trial.Table{{Table: counts, Line: 9, Changes: true}, {Table: rows.Table{Columns: columns}, Line: 13}}, nil
+	return []trial.Table{{Table: counts, Line: 9, Changes: true}, {Columns: columns, Line: 13}}, nil
 }

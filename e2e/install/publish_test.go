@@ -85,10 +85,10 @@ func newVendor(t *testing.T) vendor {
 	}))
 	t.Cleanup(outside.Close)
 	address := server.Listener.Addr().String() + "/team"
-	v := vendor{registry: address, user: user{home: home, env: []string{
+	v := vendor{registry: address, home: home, env: []string{
 		"HOME=" + home, "PATH=" + bin + ":" + filepath.Join(home, "bin") + ":/usr/bin:/bin", "HTTPS_PROXY=" + outside.URL, "HTTP_PROXY=" + outside.URL,
 		"REGISTRY=" + address, "VERSION=" + version, "DIST=" + dist, "COSIGN_PASSWORD=secret",
-	}}}
+	}}
 	v.shell(t, `cp -RL "$DIST" dist
 		tar -xzf dist/*-linux-`+runtime.GOARCH+`.tar.gz --strip-components 1
 		cosign generate-key-pair

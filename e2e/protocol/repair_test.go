@@ -57,7 +57,7 @@ func TestOrdersThatWereLostWhileNoAgentRanComeAgain(t *testing.T) {
 				w.tombstone("eu-1", uid(3), 1)
 				for _, i := range []int{1, 2} {
 					w.write(func(tx *store.Txn) { // without it the hub forgets what it was told of it
-						tx.PutJob(store.Job{Job: flink.Job{UID: uid(i), Tenant: "default", Name: uid(i), Generation: 1}})
+						tx.PutJob(store.Job{UID: uid(i), Tenant: "default", Name: uid(i), Generation: 1})
 					})
 					if err := a.client.Report(t.Context(), uid(i), flink.Status{State: flink.Running, Term: 1, Run: 1}); err != nil {
 						t.Fatal(err)

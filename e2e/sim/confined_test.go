@@ -37,7 +37,7 @@ func (f talkative) Observe(ctx context.Context, endpoint string, q flink.RESTQue
 		out.FlinkVersion += "-" + chosen("Version")
 		j.Name = chosen("Job")
 		j.Sources = &flink.SourcesObserved{All: []flink.SourceObserved{{
-			Source: flink.Source{Topic: chosen("Topic"), Retention: time.Hour, Vertex: chosen("Vertex")}, Operator: chosen("Operator"),
+			Topic: chosen("Topic"), Retention: time.Hour, Vertex: chosen("Vertex"), Operator: chosen("Operator"),
 			Gap: flink.Finding{Kind: flink.RowsSkipped, Cause: chosen("Gap"), Origin: chosen("Origin"), Count: 1},
 		}}}
 		if j.Fence.Known() {

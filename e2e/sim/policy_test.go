@@ -143,7 +143,7 @@ func TestDescribeClusterShowsThePolicyWithoutLogins(t *testing.T) {
 	t.Parallel()
 	play(t, func(*flink.Spec) {}, func(s *scenario) {
 		s.own("south", agent.PolicyConfig{
-			Lists:        policy.Lists{Jars: []string{"https://k3y@repo.example.org/flink", "connectors"}, StateRoots: []string{}},
+			Jars: []string{"https://k3y@repo.example.org/flink", "connectors"}, StateRoots: []string{},
 			FailureTexts: agent.TextsClass,
 		})
 		out, _ := s.run("describe cluster south")

@@ -146,7 +146,7 @@ func (r REST) Submit(_ context.Context, endpoint string, s flink.Submission) err
 				break
 			}
 		}
-		j := &job{place: r.place, launch: c.launch, submitted: now, number: from.Number, fence: fence{on: fences, beatAt: now}}
+		j := &job{place: r.place, launch: c.launch, submitted: now, number: from.Number, on: fences, beatAt: now}
 		j.launch.Spec.AllowNonRestoredState, j.launch.Spec.StateChange = s.AllowNonRestoredState, s.StateChange
 		j.sql = from.sql.started(c.launch.Spec, s.Program, unproven(c.launch.Spec, from).ID, now)
 		c.job, storage.jobs = j, append(storage.jobs, j)

@@ -20,7 +20,7 @@ func (r REST) TriedJob(_ context.Context, endpoint, _ string) (trial.Job, error)
 
 // TriedTables is one table, with a row for each line that Place.Print got.
 func (r REST) TriedTables(_ context.Context, endpoint, _ string) ([]trial.Table, error) {
-	table := trial.Table{Table: rows.Table{Name: "sink", Columns: []rows.Column{{Name: "line", Type: "STRING"}}}, Line: 1}
+	table := trial.Table{Name: "sink", Columns: []rows.Column{{Name: "line", Type: "STRING"}}, Line: 1}
 	err := r.call(endpoint, func(*cluster) error {
 		for _, line := range slices.Clone(r.place.printed) {
 			table.Rows = append(table.Rows, []*string{&line})

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/agent"
-	"github.com/waterwheel-io/waterwheel/agent/policy"
 	"github.com/waterwheel-io/waterwheel/e2e/sim"
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub"
@@ -138,7 +137,7 @@ func TestTheHubKeepsAJarForAClusterThatIsAway(t *testing.T) {
 func TestTheOwnerOfAClusterCanForbidUploads(t *testing.T) {
 	withTenants(t, func(f *fleet) {
 		f.equip = func(m *sim.Member) {
-			m.Config().Jobs = agent.PolicyConfig{Lists: policy.Lists{Jars: []string{"connectors"}}}
+			m.Config().Jobs = agent.PolicyConfig{Jars: []string{"connectors"}}
 		}
 		f.join("north")
 		first := jarOf("first")

@@ -29,7 +29,7 @@ const (
 
 func TestSQLKeepsItsTotalsWithAndWithoutADelay(t *testing.T) {
 	env := setup(t)
-	j := &totalsJob{leaver: leaver{env: env, job: sqlJob(env, "totals", "")}}
+	j := &totalsJob{env: env, job: sqlJob(env, "totals", "")}
 	job := j.job
 	j.dir, job.Spec.Extra = env.Path(t, job.Output), "  flinkConfiguration: {state.backend.type: rocksdb}\n"
 	j.prepend(watchedTable("clicks", "who STRING, sec BIGINT"), writtenTable("counts", "who STRING, n BIGINT, seconds BIGINT", "debezium-json"),

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"cel.dev/cel-go/cel"
-	"cel.dev/cel-go/checker"
+	"cel.dev/cel-go/common/cost"
 )
 
 // Failure is what a condition can ask for. docs/jobs/scaling-and-healing.md has the table of its variables.
@@ -122,17 +122,17 @@ func environment() (*cel.Env, error) {
 // sizes tells CEL how long texts can be, for an estimate of the cost.
 type sizes struct{}
 
-func (sizes) EstimateSize(n checker.AstNode) *checker.SizeEstimate {
+func (sizes) EstimateSize(n cost.AstNode) *cost.SizeEstimate {
 	const written = 100 // texts in a list; if one is longer, maxCost still holds
 	switch path := n.Path(); {
 	case n.Type().Kind() != cel.StringKind:
 		return nil
 	case len(path) == 1 && slices.ContainsFunc(variables, func(v variable) bool { return v.name == path[0] }):
-		return &checker.SizeEstimate{Max: maxText}
+		return &cost.SizeEstimate{Max: maxText}
 	}
-	return &checker.SizeEstimate{Max: written}
+	return &cost.SizeEstimate{Max: written}
 }
 
-func (sizes) EstimateCallCost(string, string, *checker.AstNode, []checker.AstNode) *checker.CallEstimate {
+func (sizes) EstimateCallCost(string, string, *cost.AstNode, []cost.AstNode) *cost.CallEstimate {
 	return nil
 }

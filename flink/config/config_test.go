@@ -249,7 +249,7 @@ func TestEveryKeyHasOneValueAndSurvivesYAML(t *testing.T) {
 // TestABatchJobFindsRoomForWhatItsStagesHandOn: Flink's own defaults for it are more than a small TaskManager has.
 func TestABatchJobFindsRoomForWhatItsStagesHandOn(t *testing.T) {
 	for _, slots := range []int32{1, 4, 16} {
-		tm := flink.TaskManager{Resources: flink.Resources{Memory: "448Mi"}, Slots: slots}
+		tm := flink.TaskManager{Memory: "448Mi", Slots: slots}
 		for _, mode := range []string{"STREAMING", "BATCH"} {
 			c, err := config.For(launch(func(s *flink.Spec) {
 				s.TaskManager, s.FlinkConfiguration = tm, map[string]string{"execution.runtime-mode": mode}

@@ -44,8 +44,8 @@ func (d *draft) beginJourney(to, by string, term int32) journey {
 		term = d.nextTerm()
 	}
 	j := journey{
-		ID: retain.FreshID(d.job.Requests, d.now), By: by, Snapshot: source.Report.LastWords.Snapshot.Path, progress: progress{Began: d.now},
-		route: route{From: holder.ClusterUID, To: to, Term: holder.Term, Arrival: term, SourceRestart: restart, TargetRestart: restart + 1},
+		ID: retain.FreshID(d.job.Requests, d.now), By: by, Snapshot: source.Report.LastWords.Snapshot.Path, Began: d.now,
+		From: holder.ClusterUID, To: to, Term: holder.Term, Arrival: term, SourceRestart: restart, TargetRestart: restart + 1,
 	}
 	head := d.job.History.Head
 	noRunReportsHead := head.Forgone || head.Kind == flink.HeadKnown && source.Report.Status.Run == 0

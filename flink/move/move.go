@@ -34,7 +34,7 @@ func (e Depart) decide(d *draft) {
 func (d *draft) mayHaveRunElsewhere(target string) bool {
 	st := d.holderSaid().Status
 	idle := slices.Contains([]flink.JobState{flink.Suspended, flink.Failed, flink.Failing, flink.Pending, flink.Starting}, st.State)
-	canLook := d.watchableDirectory(&journey{route: route{From: d.job.Holder.ClusterUID, To: target}, Snapshot: st.Snapshot.Path}) != ""
+	canLook := d.watchableDirectory(&journey{From: d.job.Holder.ClusterUID, To: target, Snapshot: st.Snapshot.Path}) != ""
 	return d.mayHaveLostTerms() && idle && canLook
 }
 

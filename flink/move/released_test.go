@@ -11,7 +11,7 @@ import (
 
 func TestARestartOfAReleasedHubAndAgent(t *testing.T) {
 	saved := move.Job{
-		Job:    flink.Job{Generation: 2, Restart: 1, RestartFrom: flink.FromNothing},
+		Generation: 2, Restart: 1, RestartFrom: flink.FromNothing,
 		Holder: flink.Assignment{Term: 1}, Wish: move.Wish{From: flink.FromNothing, Restart: 1, AfterRun: 1},
 	}
 	refusedBefore := []flink.Transition{{Situation: "PreflightRefused", Run: 1, At: time.Unix(1, 0)}}

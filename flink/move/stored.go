@@ -113,8 +113,8 @@ func (m Move) read() kind {
 func (m Move) journey() journey {
 	return journey{
 		ID: m.ID, By: m.By, Asked: m.Asked, Ready: m.Ready, Snapshot: m.Snapshot,
-		route:    route{From: m.From, To: m.To, Term: m.Term, Arrival: m.ArrivalTerm(), SourceRestart: m.SourceRestart, TargetRestart: m.TargetRestart},
-		progress: progress{Phase: m.Phase, Since: m.Since, Began: m.Began, Steps: m.Steps, Why: m.Why, Canceled: m.Canceled},
+		From: m.From, To: m.To, Term: m.Term, Arrival: m.ArrivalTerm(), SourceRestart: m.SourceRestart, TargetRestart: m.TargetRestart,
+		Phase: m.Phase, Since: m.Since, Began: m.Began, Steps: m.Steps, Why: m.Why, Canceled: m.Canceled,
 	}
 }
 
@@ -137,11 +137,12 @@ func (h *handover) stored() Move {
 }
 
 func (m Move) asFailover() *failover {
-	return &failover{handover: m.handover(), Fences: m.Fences, Storage: m.Storage, search: search{
+	return &failover{
+		handover: m.handover(), Fences: m.Fences, Storage: m.Storage,
 		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
 		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing, Doubted: m.Doubted,
 		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn, StartsEmpty: m.StartsEmpty, PassedAt: m.PassedAt,
-	}}
+	}
 }
 
 func (f *failover) stored() Move {

@@ -96,7 +96,7 @@ func (c *cluster) has(labels map[string]string) bool {
 
 // Lacks names the labels of a selector that a cluster does not have; empty: it has them all.
 func Lacks(name string, labels, selector map[string]string) string {
-	return missing(selector, &cluster{Cluster: Cluster{Name: name, Labels: labels}})
+	return missing(selector, &cluster{Name: name, Labels: labels})
 }
 
 // fitOf is what speaks for a cluster that can run the job.

@@ -106,7 +106,7 @@ func (p *facts) runWithJob() (best flink.RunObserved, last flink.Run, alive bool
 func (p *ledger) recordOf(s flink.RunObserved) *RunRecord {
 	rec := &RunRecord{
 		Run: s.Run, Spec: p.order.Spec, Generation: p.order.Generation, Restart: p.order.Restart,
-		Phase: PhaseProven, Since: p.now, PhaseSince: p.now, Origin: Origin{StartReason: adopted},
+		Phase: PhaseProven, Since: p.now, PhaseSince: p.now, StartReason: adopted,
 	}
 	if l := s.Launch; l != nil {
 		rec.Spec, rec.Generation, rec.Restart = l.Spec, l.Generation, l.Restart

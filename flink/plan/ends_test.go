@@ -112,7 +112,7 @@ func TestARunWhoseTaskManagersHangIsOver(t *testing.T) {
 	} {
 		run := flink.Run{UID: worldUID, Term: 1, Run: 1}
 		m := plan.Memory{Term: 1, LastRun: 1, Current: &plan.RunRecord{
-			Run: run, Phase: plan.PhaseProven, PhaseSince: now.Add(-time.Hour), Job: plan.Job{NotRunning: now.Add(-c.down)},
+			Run: run, Phase: plan.PhaseProven, PhaseSince: now.Add(-time.Hour), NotRunning: now.Add(-c.down),
 		}}
 		seen := flink.Observed{At: now, Runs: []flink.RunObserved{{
 			Run: run, JobManager: flink.Process{State: flink.ProcessRunning},
@@ -173,8 +173,8 @@ func TestTheLastCheckpointCounts(t *testing.T) {
 	}
 	for state, kind := range map[string]plan.EndKind{flink.JobCanceled: plan.EndCanceled, flink.JobFailed: plan.EndFailed} {
 		m := plan.Memory{Term: 1, LastRun: 1, HadSnapshot: true, Snapshot: checkpoint(197), Current: &plan.RunRecord{
-			Run: run, Spec: spec, Phase: plan.PhaseProven, PhaseSince: now.Add(-time.Hour), Job: plan.Job{Checkpoint: checkpoint(197)},
-			Stopping: plan.Stopping{CancelSince: now.Add(-time.Second)},
+			Run: run, Spec: spec, Phase: plan.PhaseProven, PhaseSince: now.Add(-time.Hour), Checkpoint: checkpoint(197),
+			CancelSince: now.Add(-time.Second),
 		}}
 		look := func(now time.Time, told int64) plan.Plan {
 			return plan.Next(flink.Order{UID: worldUID, Tenant: worldTenant, Term: 1, Spec: spec}, flink.Observed{At: now, Runs: []flink.RunObserved{{
@@ -215,8 +215,8 @@ func TestAStopWhoseTasksAreGoneIsNotWaitedFor(t *testing.T) {
 		"a savepoint is insisted on": {time.Minute, 0, flink.JobRunning, true, false},
 	} {
 		m := plan.Memory{Term: 1, LastRun: 1, Current: &plan.RunRecord{
-			Run: run, Phase: plan.PhaseProven, PhaseSince: now.Add(-time.Hour), Job: plan.Job{Seen: true, NotRunning: now.Add(-c.down)},
-			Stopping: plan.Stopping{StopTrigger: "t", StopDir: "file:/s/sp", StopSince: now.Add(-time.Minute)},
+			Run: run, Phase: plan.PhaseProven, PhaseSince: now.Add(-time.Hour), Seen: true, NotRunning: now.Add(-c.down),
+			StopTrigger: "t", StopDir: "file:/s/sp", StopSince: now.Add(-time.Minute),
 		}}
 		seen := flink.Observed{At: now, Runs: []flink.RunObserved{{
 			Run: run, JobManager: flink.Process{State: flink.ProcessRunning},
@@ -243,7 +243,7 @@ func TestAStopWhoseTasksAreGoneIsNotWaitedFor(t *testing.T) {
 func TestASecondExecuteIsHeardOfAfterTheFirst(t *testing.T) {
 	now := time.Date(2026, 1, 2, 12, 0, 0, 0, time.UTC)
 	run := flink.Run{UID: worldUID, Term: 1, Run: 1}
-	m := plan.Memory{Term: 1, LastRun: 1, Current: &plan.RunRecord{Run: run, Phase: plan.PhaseSubmitted, PhaseSince: now.Add(-3 * time.Minute), Acts: plan.Acts{AtWork: now.Add(-3 * time.Minute)}}}
+	m := plan.Memory{Term: 1, LastRun: 1, Current: &plan.RunRecord{Run: run, Phase: plan.PhaseSubmitted, PhaseSince: now.Add(-3 * time.Minute), AtWork: now.Add(-3 * time.Minute)}}
 	order := flink.Order{UID: worldUID, Tenant: worldTenant, Term: 1}
 	for started, asks := range map[time.Duration]bool{time.Second: true, time.Minute: false} { // it may as well go on for ever
 		seen := flink.Observed{At: now, Runs: []flink.RunObserved{{

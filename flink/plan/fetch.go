@@ -149,7 +149,7 @@ func (p *pass) leaveAtCheckpoint(c *RunRecord) *Plan {
 // lastCheckpointOf is the record for the order's move. The other cluster has caught up already.
 func (p *ledger) lastCheckpointOf(c *RunRecord) *FetchRecord {
 	if c.LastCheckpoint.Restart != p.order.Restart {
-		c.LastCheckpoint = LastCheckpoint{Restart: p.order.Restart, FetchRecord: FetchRecord{AnsweredAt: p.now}}
+		c.LastCheckpoint = LastCheckpoint{Restart: p.order.Restart, AnsweredAt: p.now}
 	}
 	return &c.LastCheckpoint.FetchRecord
 }

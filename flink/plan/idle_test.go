@@ -18,8 +18,10 @@ func TestARunIsAskedForIdleStateEverMoreRarely(t *testing.T) {
 		}
 		return checkpoints
 	}
-	restored := RunRecord{Phase: PhaseProven}
-	restored.Intended = "s3://b/stop"
+	restored := RunRecord{
+		Phase:    PhaseProven,
+		Intended: "s3://b/stop",
+	}
 	sql := restored
 	sql.Spec.SQL = "INSERT INTO t SELECT 1"
 	for name, c := range map[string]struct{ got, want []int64 }{

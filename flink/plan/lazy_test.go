@@ -16,7 +16,7 @@ func TestOnlyNewerCheckpointsOfTheSameRunMayBeRecordedLater(t *testing.T) {
 	base := func() Memory {
 		return Memory{
 			Term: 1, LastRun: 2, HadSnapshot: true, Snapshot: chk(run, 3),
-			Current: &RunRecord{Run: run, Phase: PhaseProven, Job: Job{Checkpoint: chk(run, 3)}, Spec: flink.Spec{Jar: flink.Jar{Args: []string{"a"}}}},
+			Current: &RunRecord{Run: run, Phase: PhaseProven, Checkpoint: chk(run, 3), Spec: flink.Spec{Jar: flink.Jar{Args: []string{"a"}}}},
 			Said:    Said{Situation: InSync, State: flink.Running, Conditions: []flink.Condition{{Type: flink.ConditionReady, Status: flink.True, Message: "Running since 12:00"}}},
 		}
 	}
@@ -78,7 +78,7 @@ func TestACompletedCheckpointCostsNoWrite(t *testing.T) {
 		return Memory{
 			Snapshot: flink.Snapshot{Kind: flink.KindCheckpoint, ID: checkpoints},
 			Earlier:  flink.Snapshot{Kind: flink.KindCheckpoint, ID: checkpoints - 1, Path: "s3://b/earlier"},
-			Current:  &RunRecord{Job: Job{Progress: Progress{Life: start, Began: start, Since: at, RunsSince: at, Completed: checkpoints}}},
+			Current:  &RunRecord{Progress: Progress{Life: start, Began: start, Since: at, RunsSince: at, Completed: checkpoints}},
 		}
 	}
 	if !after(5).OnlyNewerSnapshot(after(4)) {
@@ -101,8 +101,8 @@ func TestAnOlderRecordedCheckpointIsOnlyALowerBound(t *testing.T) {
 		return flink.Snapshot{Path: path, Kind: flink.KindCheckpoint, ID: id, CompletedAt: at, Run: run}
 	}
 	m := Memory{
-		Term: 1, LastRun: 1, HadSnapshot: true, Snapshot: chk(3, "file:/s/chk-3"), Versions: Versions{Wanted: Wanted{Generation: 1}},
-		Current: &RunRecord{Run: run, Generation: 1, Spec: spec, Phase: PhaseProven, Job: Job{Seen: true, Checkpoint: chk(3, "file:/s/chk-3")}, PhaseSince: at.Add(-time.Hour)},
+		Term: 1, LastRun: 1, HadSnapshot: true, Snapshot: chk(3, "file:/s/chk-3"), Wanted: Wanted{Generation: 1},
+		Current: &RunRecord{Run: run, Generation: 1, Spec: spec, Phase: PhaseProven, Seen: true, Checkpoint: chk(3, "file:/s/chk-3"), PhaseSince: at.Add(-time.Hour)},
 	}
 	gone := flink.Observed{At: at, Runs: []flink.RunObserved{{Run: run}}}
 	p := Next(order, gone, m, at)

@@ -23,7 +23,7 @@ func reduced(at time.Time, registered, wanted int32) (flink.Order, flink.Observe
 		}},
 	}}}
 	return o, seen, plan.Memory{Term: 1, LastRun: 1, Current: &plan.RunRecord{
-		Run: run, Generation: 1, Spec: o.Spec, Phase: plan.PhaseProven, Job: plan.Job{Seen: true}, Since: at, PhaseSince: at,
+		Run: run, Generation: 1, Spec: o.Spec, Phase: plan.PhaseProven, Seen: true, Since: at, PhaseSince: at,
 	}}
 }
 

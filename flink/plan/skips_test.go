@@ -10,7 +10,7 @@ import (
 func TestSkipsStayOnEachOlderSnapshotButTheWayBack(t *testing.T) {
 	const before, older = "s3://b/before", "s3://b/older"
 	var p ledger
-	run := &RunRecord{Run: flink.Run{UID: "u", Term: 1, Run: 2}, Origin: Origin{Intended: before}}
+	run := &RunRecord{Run: flink.Run{UID: "u", Term: 1, Run: 2}, Intended: before}
 	run.Spec.StateStorage.Root = "s3://b"
 	keepsSkips := func(snapshot string) bool { return p.withSeek(flink.Program{}, snapshot).KeepsSkipsOf != "" }
 

@@ -141,9 +141,9 @@ func (p *ledger) newRun() *RunRecord {
 	}
 	return &RunRecord{
 		Run:        flink.Run{UID: p.order.UID, Term: p.order.Term, Run: p.m.LastRun},
-		Generation: v.Generation, Restart: v.Restart, Tuned: v.Tuned, Spec: v.Spec, Good: good, Origin: Origin{Intents: p.intentsFor(v.Spec)},
+		Generation: v.Generation, Restart: v.Restart, Tuned: v.Tuned, Spec: v.Spec, Good: good, Intents: p.intentsFor(v.Spec),
 		Unasked: unasked, Phase: PhaseWarming, Since: p.now, PhaseSince: p.now, Equipment: p.seen.Room.Equipment,
-		Job: Job{Progress: progress}, Recovery: Recovery{Crashes: crashesBefore(c)}, Lessons: learned,
+		Progress: progress, Crashes: crashesBefore(c), Lessons: learned,
 	}
 }
 

@@ -20,7 +20,7 @@ func TestStartingEmptyWarnsOnlyOfTheTablesThatItConcerns(t *testing.T) {
 				{Name: c.part, Lines: c.lines, Ways: []flink.WayVerdict{{State: flink.StateEmpty}}}, {Name: "copies", Lines: []int32{10}},
 			}},
 		}}
-		advice := report.Advice{Remedy: flink.Remedy{Kind: flink.RemedyAllowChange, Change: flink.StateChange{State: flink.StateEmpty}}}
+		advice := report.Advice{Kind: flink.RemedyAllowChange, Change: flink.StateChange{State: flink.StateEmpty}}
 
 		points := strings.Join(f.Points(advice), ". ")
 		if !strings.Contains(points, "sums") || strings.Contains(points, "copies") != c.warnsOfAll {

@@ -24,7 +24,7 @@ func newJob(t *testing.T, change func(*flink.Spec)) *job {
 	if change != nil {
 		change(&spec)
 	}
-	j := &job{t: t, Case: tune.Case{Order: flink.Order{UID: "j1", Generation: 1, Term: 1, Spec: spec}, Jobs: 1, Now: noon}}
+	j := &job{t: t, Order: flink.Order{UID: "j1", Generation: 1, Term: 1, Spec: spec}, Jobs: 1, Now: noon}
 	j.runs()
 	return j
 }
@@ -35,7 +35,7 @@ func (j *job) runs() {
 	run := flink.Run{UID: "j1", Term: 1, Run: j.Memory.Tuning.Version + 1}
 	j.Memory.Current = &plan.RunRecord{
 		Run: run, Generation: j.Order.Generation, Tuned: j.Memory.Tuning.Version, Spec: spec, Phase: plan.PhaseProven,
-		PhaseSince: j.Now.Add(-time.Hour), Job: plan.Job{RunningAt: j.Now.Add(-time.Hour)},
+		PhaseSince: j.Now.Add(-time.Hour), RunningAt: j.Now.Add(-time.Hour),
 	}
 	j.Seen = flink.Observed{At: j.Now, Runs: []flink.RunObserved{{
 		Run: run, Launch: &flink.Launch{Run: run, Spec: spec}, JobManager: flink.Process{State: flink.ProcessRunning},

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/access"
@@ -37,11 +36,11 @@ func TestTheEventsOfAClusterHaveNoJobOfAnotherTenant(t *testing.T) {
 		txn.PutTenant(store.Tenant{Name: "globex"})
 		txn.PutCluster(shared)
 		txn.PutJob(store.Job{
-			Job:   flink.Job{UID: "u1", Tenant: "acme", Name: "clicks"},
+			UID: "u1", Tenant: "acme", Name: "clicks",
 			Moves: []move.Move{{From: "c3", To: "c2", Phase: move.Moved, Began: at(2)}, {From: "c2", To: "c1", Phase: move.Moved, Began: at(3)}},
 		})
 		txn.PutJob(store.Job{
-			Job:  flink.Job{UID: "u2", Tenant: "globex", Name: "orders"},
+			UID: "u2", Tenant: "globex", Name: "orders",
 			Move: &move.Move{Kind: move.Rescue, From: "c1", To: "c2", Phase: move.Moved, Began: at(5)},
 		})
 

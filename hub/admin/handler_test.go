@@ -149,9 +149,9 @@ func (d *desk) fill(n int) {
 		txn.PutCluster(store.Cluster{UID: "c2", Name: "eu-2", State: store.ClusterInvited})
 		for i := range n {
 			uid := fmt.Sprintf("u%03d", i)
-			txn.PutJob(store.Job{Job: flink.Job{
+			txn.PutJob(store.Job{
 				UID: uid, Tenant: "default", Name: fmt.Sprintf("job-%03d", i), Generation: 1, Spec: flink.Spec{Cluster: "eu-1"},
-			}})
+			})
 			txn.PutAssignment(flink.Assignment{JobUID: uid, ClusterUID: "c1", Term: 1})
 			txn.PutOrder(store.FeedRow{ClusterUID: "c1", UID: uid, Generation: 1, Term: 1})
 		}

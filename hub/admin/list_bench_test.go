@@ -142,10 +142,10 @@ func fillFleet(b *testing.B, db *store.Store, jobs int) {
 			txn.PutCluster(store.Cluster{UID: cluster, Name: cluster, State: store.ClusterJoined})
 			for n := c * 100; n < c*100+100; n++ {
 				name := fmt.Sprintf("job-%05d", n)
-				txn.PutJob(store.Job{Job: flink.Job{
+				txn.PutJob(store.Job{
 					UID: name, Tenant: "default", Name: name, Generation: 1, Labels: map[string]string{"team": fmt.Sprint("t", n%10), "tier": "prod"},
 					Spec: flink.Default(flink.Spec{Cluster: cluster, FlinkVersion: "2.3", Jar: flink.Jar{URI: "local:///opt/flink/usrlib/job.jar"}}),
-				}})
+				})
 				txn.PutAssignment(flink.Assignment{JobUID: name, ClusterUID: cluster, Term: 1})
 				txn.PutOrder(store.FeedRow{ClusterUID: cluster, UID: name, Generation: 1, Term: 1})
 				rows = append(rows, store.StatusRow{JobUID: name, Status: usualStatus(n)})

@@ -13,9 +13,9 @@ func TestVersionsTellWhoChangedWhat(t *testing.T) {
 	for generation, parallelism := range []int32{1, 4} {
 		d.write(func(txn *store.Txn) {
 			txn.PutTenant(store.Tenant{Name: "default"})
-			txn.PutJob(store.Job{Job: flink.Job{
+			txn.PutJob(store.Job{
 				UID: "u1", Tenant: "default", Name: "clicks", Generation: int32(generation + 1), Spec: flink.Spec{Parallelism: parallelism},
-			}})
+			})
 		})
 	}
 	code, got := d.post(d.admin(), "JobService/ListJobVersions", `{"name":"clicks"}`)

@@ -153,7 +153,7 @@ func TestJobsBeyondTheLimitAreCounted(t *testing.T) {
 	k, jobs := New(anyJob), []Job{}
 	for _, name := range []string{"a", "b", "c"} {
 		k.Put("c1", name, []flink.Figures{{At: time.Now()}})
-		jobs = append(jobs, Job{Name: Name{Job: name}})
+		jobs = append(jobs, Job{Job: name})
 	}
 	called := func(uid, _ string) (Name, bool) { return Name{Job: uid}, true }
 	got := scrape(t, Export{Keep: k, Called: called, MaxJobs: 1})

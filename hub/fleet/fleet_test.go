@@ -136,7 +136,7 @@ func (w town) write(t *testing.T, edit func(*store.Txn)) {
 func (w town) job(t *testing.T, name string, edit func(*store.Job)) {
 	t.Helper()
 	spec := flink.Default(flink.Spec{FlinkVersion: "2.3", Placement: flink.Placement{Selector: map[string]string{"zone": "a"}}})
-	j := store.Job{Job: flink.Job{UID: name, Tenant: "default", Name: name, Generation: 1, Spec: spec}}
+	j := store.Job{UID: name, Tenant: "default", Name: name, Generation: 1, Spec: spec}
 	if edit != nil {
 		edit(&j)
 	}

@@ -225,10 +225,11 @@ func destined(t *store.Txn, j store.Job) flink.Spec {
 }
 
 func newJob(t *store.Txn, uid string, want flink.Job) store.Job {
-	return store.Job{DefaultKeep: newJobKeeps, DefaultIndependent: newJobRenews, Job: flink.Job{
+	return store.Job{
+		DefaultKeep: newJobKeeps, DefaultIndependent: newJobRenews,
 		UID: uid, Tenant: want.Tenant, Name: want.Name, Labels: want.Labels, Annotations: want.Annotations, Generation: 1, Spec: want.Spec,
 		CreatedAt: t.Now(), UpdatedAt: t.Now(),
-	}}
+	}
 }
 
 func (s *Service) create(t *store.Txn, j store.Job, c store.Cluster) (store.Job, error) {

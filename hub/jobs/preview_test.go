@@ -87,7 +87,7 @@ func TestAPreviewQuotesNoEntryOfAnotherTenant(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.Presence = func(string) jobs.Presence {
-		return jobs.Presence{Policy: &policy.Owner{Lists: policy.Lists{Jars: []string{"s3://jars/shop", "s3://jars/all"}}}}
+		return jobs.Presence{Policy: &policy.Owner{Jars: []string{"s3://jars/shop", "s3://jars/all"}}}
 	}
 	want := wanted("clicks")
 	want.Spec.Jar.URI, want.Spec.Jar.SHA256 = "s3://elsewhere/job.jar", strings.Repeat("0", 64)

@@ -164,7 +164,7 @@ func TestWhoHearsOfACluster(t *testing.T) {
 		"back, for others":     {back, time.Hour, true, false, ""},
 		"back, with no others": {func(c *clusterFacts) { back(c); c.onlyTenant = true }, time.Hour, true, false, clusterBack},
 	} {
-		c := clusterFacts{Cluster: store.Cluster{Name: "north", State: store.ClusterJoined, Tenants: []string{"acme"}}, tenant: "acme"}
+		c := clusterFacts{Name: "north", State: store.ClusterJoined, Tenants: []string{"acme"}, tenant: "acme"}
 		test.change(&c)
 		told, events := clusterEvents(store.Notice{Lost: test.lost}, c, moment{now: now, hubStart: now.Add(-test.up)})
 		got := ""

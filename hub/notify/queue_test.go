@@ -35,7 +35,7 @@ func TestRetriesEnd(t *testing.T) {
 		{attempt{Delivery: early}, failed, 2, 0},
 		{attempt{Delivery: late}, givenUp, 1, 5},
 		{attempt{Delivery: early, final: true}, givenUp, 1, 5},
-		{attempt{Delivery: store.Delivery{At: late.At, Delivered: true}}, delivered, 1, 0},
+		{attempt{At: late.At, Delivered: true}, delivered, 1, 0},
 	} {
 		if next, got := afterAttempt(w, test.attempt); got != test.want || len(next.Queue) != test.left || next.GivenUp != test.givenUp || next.Last != test.Delivery {
 			t.Errorf("%+v: %s, %+v", test.attempt, got, next)

@@ -86,7 +86,7 @@ type attempt struct {
 func (s *sender) send(ctx context.Context, w store.Webhook, e store.Event) attempt {
 	ctx, cancel := context.WithTimeout(ctx, attemptLimit)
 	defer cancel()
-	a := attempt{Delivery: store.Delivery{At: time.Now().UTC(), EventID: e.ID, EventType: e.Type}}
+	a := attempt{At: time.Now().UTC(), EventID: e.ID, EventType: e.Type}
 	status, header, err := s.post(ctx, w, e)
 	if err != nil {
 		a.Result = err.Error()

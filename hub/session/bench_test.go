@@ -36,7 +36,7 @@ func BenchmarkReport(b *testing.B) {
 	_, err = st.Write(b.Context(), store.Audit{Who: "a", Verb: "set up"}, func(txn *store.Txn) error {
 		for k := range jobs {
 			uid := fmt.Sprintf("%032x", k)
-			txn.PutJob(store.Job{Job: flink.Job{UID: uid, Tenant: "default", Name: uid, Generation: 1}})
+			txn.PutJob(store.Job{UID: uid, Tenant: "default", Name: uid, Generation: 1})
 			txn.PutAssignment(flink.Assignment{JobUID: uid, ClusterUID: "c", Term: 1})
 			txn.PutOrder(store.FeedRow{ClusterUID: "c", UID: uid, Generation: 1, Term: 1})
 			all = append(all, agentv1.JobReport_builder{Uid: uid, Term: 1, Status: wire.StatusToProto(runs(uid))}.Build())

@@ -30,7 +30,7 @@ func TestDecisionsWithoutTheHubAreKnownAndEachOutcomeCountsOnce(t *testing.T) {
 	_, err = st.Write(t.Context(), store.Audit{Who: "a", Verb: "set up"}, func(txn *store.Txn) error {
 		txn.PutTenant(store.Tenant{Name: "default"})
 		txn.PutCluster(store.Cluster{UID: "c", Name: "c", State: store.ClusterJoined})
-		txn.PutJob(store.Job{Job: flink.Job{UID: "j", Tenant: "default", Name: "clicks", Generation: 1}})
+		txn.PutJob(store.Job{UID: "j", Tenant: "default", Name: "clicks", Generation: 1})
 		txn.PutAssignment(flink.Assignment{JobUID: "j", ClusterUID: "c", Term: 1})
 		txn.PutOrder(store.FeedRow{ClusterUID: "c", UID: "j", Generation: 1, Term: 1})
 		return nil

@@ -32,7 +32,7 @@ func BenchmarkWrite(b *testing.B) {
 			i := n.Add(1)
 			_, err := s.Write(b.Context(), who, func(txn *Txn) error {
 				uid, cluster := fmt.Sprintf("j%d", i%5000), fmt.Sprintf("c%d", i%100)
-				txn.PutJob(Job{Job: flink.Job{UID: uid, Tenant: "default", Name: uid, Generation: 1, Spec: flink.Spec{Cluster: cluster}}})
+				txn.PutJob(Job{UID: uid, Tenant: "default", Name: uid, Generation: 1, Spec: flink.Spec{Cluster: cluster}})
 				txn.PutAssignment(flink.Assignment{JobUID: uid, ClusterUID: cluster, Term: 1})
 				txn.PutOrder(FeedRow{ClusterUID: cluster, UID: uid, Generation: 1, Term: 1, Body: body})
 				return nil
@@ -136,7 +136,7 @@ func fill(t tester, dir string, jobs int) {
 					Jar:                flink.Jar{URI: "local:///opt/flink/usrlib/clicks.jar", EntryClass: "com.example.Clicks", Args: []string{"--topic", uid}},
 					FlinkConfiguration: map[string]string{"execution.checkpointing.timeout": "10 min", "state.backend.type": "rocksdb"},
 				}
-				txn.PutJob(Job{Job: flink.Job{UID: uid, Tenant: "default", Name: fmt.Sprintf("clicks-%d", i), Generation: 1, Spec: spec, UpdatedAt: txn.Now()}})
+				txn.PutJob(Job{UID: uid, Tenant: "default", Name: fmt.Sprintf("clicks-%d", i), Generation: 1, Spec: spec, UpdatedAt: txn.Now()})
 				txn.PutAssignment(flink.Assignment{JobUID: uid, ClusterUID: cluster, Term: 1})
 				txn.PutOrder(FeedRow{ClusterUID: cluster, UID: uid, Generation: 1, Term: 1, Body: bytes.Repeat([]byte(uid), 50)})
 				status := statusOf(1)

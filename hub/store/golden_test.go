@@ -116,14 +116,14 @@ func makeGolden(t *testing.T, dir string) {
 	s := start(t, Options{Dir: work, Init: true, MAC: func(FeedRow) []byte { return []byte("mac") }})
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	job := func(txn *Txn, generation int32) {
-		txn.PutJob(Job{Job: flink.Job{
+		txn.PutJob(Job{
 			UID: "j1", Tenant: "default", Name: "clicks", Labels: map[string]string{"team": "web"}, Generation: generation, CreatedAt: at, UpdatedAt: at,
 			Spec: flink.Spec{
 				Cluster: "eu-1", State: flink.StateRunning, FlinkVersion: "2.3", Parallelism: generation, UpgradeMode: flink.UpgradeSavepoint,
 				Jar:         flink.Jar{URI: "local:///opt/flink/usrlib/job.jar", EntryClass: "com.example.Main", Args: []string{"--rate", "100"}},
 				TaskManager: flink.TaskManager{Resources: flink.Resources{CPU: "1", Memory: "1Gi"}, Slots: 2},
 			},
-		}})
+		})
 		txn.PutAssignment(flink.Assignment{JobUID: "j1", ClusterUID: "c1", Term: 1, Since: at, Why: "the spec names the cluster"})
 		txn.PutOrder(FeedRow{ClusterUID: "c1", UID: "j1", Generation: generation, Term: 1, Body: []byte{'o', 'r', 'd', 'e', 'r', ' ', '0' + byte(generation)}, Schema: 1})
 	}

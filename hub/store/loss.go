@@ -29,7 +29,7 @@ func (r reads) Loss() recovery.Loss { return r.lossRow().Loss }
 // RecordLoss saves that the store has lost changes. previous is the store as it was before; nil: that is not known. What it forbids
 // stays forbidden: see keepRestrictions. Call it before any other change of the write.
 func (t *Txn) RecordLoss(cause recovery.Cause, previous *View) {
-	row := lossRow{Loss: recovery.Loss{Cause: cause, FoundAt: t.now}}
+	row := lossRow{Cause: cause, FoundAt: t.now}
 	if previous != nil {
 		if f, related := forkOf(t.reads, previous.reads); related {
 			row.KeptUntil, row.KeptFrom = f.keptUntil(), previous.version()

@@ -32,7 +32,7 @@ func TestIndexedFieldsAreSavedWithTheirRow(t *testing.T) {
 // rareJobs has one job for each sparse index, and one that only looks like them.
 func rareJobs() []Job {
 	job := func(uid string, set func(*Job)) Job {
-		j := Job{Job: flink.Job{UID: uid, Tenant: "rare", Name: uid}}
+		j := Job{UID: uid, Tenant: "rare", Name: uid}
 		set(&j)
 		return j
 	}
@@ -85,7 +85,7 @@ func TestSparseIndexesFollowTheirJobsAlsoAfterARestart(t *testing.T) {
 	}
 	s.write(t, func(txn *Txn) {
 		for _, j := range rareJobs() {
-			txn.PutJob(Job{Job: flink.Job{UID: j.UID, Tenant: j.Tenant, Name: j.Name}})
+			txn.PutJob(Job{UID: j.UID, Tenant: j.Tenant, Name: j.Name})
 		}
 	})
 	if got := fmt.Sprint(sparseIndexes(s.View())); got != "[[] [] [] []]" {

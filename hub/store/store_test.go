@@ -79,7 +79,7 @@ func (r *running) write(t tester, fn func(*Txn)) Revision {
 
 func putJob(txn *Txn, cluster, uid, name string, generation int32) {
 	spec := flink.Spec{Cluster: cluster, Parallelism: generation}
-	txn.PutJob(Job{Job: flink.Job{UID: uid, Tenant: "default", Name: name, Generation: generation, Spec: spec, UpdatedAt: txn.Now()}})
+	txn.PutJob(Job{UID: uid, Tenant: "default", Name: name, Generation: generation, Spec: spec, UpdatedAt: txn.Now()})
 	txn.PutAssignment(flink.Assignment{JobUID: uid, ClusterUID: cluster, Term: 1})
 	txn.PutOrder(FeedRow{ClusterUID: cluster, UID: uid, Generation: generation, Term: 1, Body: fmt.Appendf(nil, "%s generation %d", uid, generation)})
 }
@@ -155,7 +155,7 @@ func TestNamesAreFoundMovedAndGivenUp(t *testing.T) {
 		for _, name := range []string{"d", "b", "a", "c", "bb"} {
 			putJob(txn, "c1", "uid-"+name, name, 1)
 		}
-		txn.PutJob(Job{Job: flink.Job{UID: "uid-x", Tenant: "default2", Name: "aa"}})
+		txn.PutJob(Job{UID: "uid-x", Tenant: "default2", Name: "aa"})
 		txn.PutCluster(Cluster{UID: "c1", Name: "eu-1", State: ClusterJoined})
 	})
 	names := func(after string, limit int) (out []string) {

@@ -45,7 +45,7 @@ func newWorld(ahead time.Duration) *world {
 }
 
 func job(generation int32) store.Job {
-	return store.Job{Job: flink.Job{UID: "j", Tenant: "default", Name: "clicks", Generation: generation}}
+	return store.Job{UID: "j", Tenant: "default", Name: "clicks", Generation: generation}
 }
 
 // apply saves a generation within 5 ms.

@@ -30,7 +30,7 @@ var knowers = map[string][]string{
 	"go.etcd.io/bbolt":              {"hub/store", "agent/disk"},
 	"github.com/hashicorp/go-memdb": {"hub/store"},
 	"github.com/jackc/pgx":          {"hub/store/postgres"},
-	"cel.dev/cel-go":      {"flink/condition"}, // large: programs without conditions do not get it
+	"cel.dev/cel-go":                {"flink/condition"}, // large: programs without conditions do not get it
 	"k8s.io/client-go":              {"agent/kube", "internal/controller"},
 
 	"google.golang.org/grpc/test/bufconn": {"internal/nettest"}, // its deadlines crash the race detector in simulated time

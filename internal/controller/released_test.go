@@ -75,7 +75,7 @@ func TestAReleasedObjectIsNotAppliedAgain(t *testing.T) {
 
 	notes := decode[map[string]string](t, readFile(t, "testdata/annotations-6bb4da7f.json"))
 	hub := &oneJob{job: flinkv1.Job_builder{Metadata: flinkv1.Metadata_builder{Annotations: notes}.Build()}.Build()}
-	c := &controller{Config: Config{Cluster: "k8s", Hub: &client.Client{Jobs: hub, Manifests: hub}, Logger: slog.New(slog.DiscardHandler)}}
+	c := &controller{Cluster: "k8s", Hub: &client.Client{Jobs: hub, Manifests: hub}, Logger: slog.New(slog.DiscardHandler)}
 	found, err := c.sync(t.Context(), o)
 	if err != nil || hub.applies > 0 || found.job != hub.job || found.trouble != (verdict{}) || found.applied != o.Status.Applied {
 		t.Errorf("after %d applies: %+v, %v", hub.applies, found, err)

@@ -89,7 +89,7 @@ func TestAnObjectThatWasAppliedWithoutQuotesKeepsItsJob(t *testing.T) {
 			o.Status = statusAfter(o, outcome{job: hub.job})
 			o.Spec = storedSpec(t, tc.spec)
 
-			c := &controller{Config: Config{Cluster: "k8s", Hub: &client.Client{Jobs: hub, Manifests: hub}, Logger: slog.New(slog.DiscardHandler)}}
+			c := &controller{Cluster: "k8s", Hub: &client.Client{Jobs: hub, Manifests: hub}, Logger: slog.New(slog.DiscardHandler)}
 			found, err := c.sync(t.Context(), o)
 			if err != nil {
 				t.Fatal(err)

@@ -231,7 +231,7 @@ func (s *supervisor) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /status", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(s.status()) // the caller is gone: nobody to tell
+		_ = json.NewEncoder(w).Encode(s.status()) //nolint:errchkjson // the caller is gone: nobody to tell
 	})
 	mux.HandleFunc("POST /reload", answer(func(struct{}) error { return s.reload() }))
 	mux.HandleFunc("POST /relay", answer(s.setRelay))

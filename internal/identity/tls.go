@@ -81,7 +81,7 @@ func (s Server) verify(state tls.ConnectionState) error {
 // exactly the hub's of the trust domain; the host name it was reached by does not matter.
 func ClientTLS(c Client) *tls.Config {
 	cfg := base(c.NextProtos)
-	cfg.InsecureSkipVerify = true // VerifyConnection verifies, by SPIFFE ID instead of host name
+	cfg.InsecureSkipVerify = true //nolint:gosec // VerifyConnection verifies, by SPIFFE ID instead of host name
 	cfg.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		if cert := c.Source.Certificate(); cert != nil {
 			return cert, nil

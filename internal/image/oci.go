@@ -34,7 +34,7 @@ func (p Programs) Index(r Release) (v1.ImageIndex, error) {
 		if err != nil {
 			return nil, fmt.Errorf("image %s for %s: %w", p[0], arch, err)
 		}
-		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: arch}}})
+		index = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img, Platform: &v1.Platform{OS: "linux", Architecture: arch}})
 	}
 	return index, nil
 }
@@ -54,10 +54,10 @@ func WriteOCI(path, repository, tag string, index v1.ImageIndex) error {
 	if err != nil {
 		return fmt.Errorf("image %s: %w", ref, err)
 	}
-	top := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: index, Descriptor: v1.Descriptor{Annotations: map[string]string{
+	top := mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: index, Annotations: map[string]string{
 		"org.opencontainers.image.ref.name": tag,
 		"io.containerd.image.name":          ref,
-	}}})
+	}})
 	if _, err := layout.Write(dir, top); err != nil {
 		return fmt.Errorf("image %s: %w", ref, err)
 	}

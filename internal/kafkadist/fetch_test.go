@@ -20,7 +20,7 @@ func TestOnlyThePinnedJarIsCached(t *testing.T) {
 	}))
 	defer repository.Close()
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	jar := connector.Jar{Coordinates: connector.Coordinates{Group: "org.x", Artifact: "a", Version: "1"}, SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("jar")))}
+	jar := connector.Jar{Group: "org.x", Artifact: "a", Version: "1", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte("jar")))}
 	for _, c := range []struct{ from, fails string }{{"/changed", "SHA-256"}, {"/empty", "404"}, {"/good/", ""}, {"/empty", ""}} {
 		t.Setenv(connector.EnvMirror, repository.URL+c.from)
 		dir, err := Cache(t.Context(), "", []connector.Jar{jar})

@@ -21,7 +21,7 @@ func NewClient(found *oidc.Provider, id, secret string, scopes []string) Client 
 		Methods []string `json:"token_endpoint_auth_methods_supported"`
 	}
 	_ = found.Claims(&supports) // both lists are optional
-	c := Client{Config: oauth2.Config{ClientID: id, ClientSecret: secret, Endpoint: found.Endpoint(), Scopes: slices.Clone(scopes)}}
+	c := Client{ClientID: id, ClientSecret: secret, Endpoint: found.Endpoint(), Scopes: slices.Clone(scopes)}
 	c.Endpoint.AuthStyle = oauth2.AuthStyleInParams
 	if secret != "" && !slices.Contains(supports.Methods, "client_secret_post") {
 		c.Endpoint.AuthStyle = oauth2.AuthStyleInHeader

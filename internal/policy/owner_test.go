@@ -30,7 +30,7 @@ func TestReportedListsHaveNoLoginsAndAllowTheSame(t *testing.T) {
 func TestEntriesOfOtherTenantsAreHidden(t *testing.T) {
 	t.Parallel()
 	o := policy.Owner{
-		Lists:       policy.Lists{Images: []string{"registry.example.org/shop"}, StateRoots: []string{"s3://all/shop", "s3://all/ads", "s3://tills/old"}},
+		Images: []string{"registry.example.org/shop"}, StateRoots: []string{"s3://all/shop", "s3://all/ads", "s3://tills/old"},
 		TenantRoots: map[string]string{"shop": "s3://tills"},
 	}
 	want := policy.Lists{Images: []string{}, StateRoots: []string{"s3://all/ads"}}

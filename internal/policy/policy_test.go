@@ -178,7 +178,7 @@ func FuzzCheckSpec(f *testing.F) {
 	for _, seed := range []string{"https://u:p@repo.example.org:443/flink/a%20b.jar?x=/..", "registry.example.org/team/a:1", "https://repo.example.org/flink/%2e./a"} {
 		f.Add(seed)
 	}
-	p := policy.Policy{Lists: policy.Lists{Images: []string{"registry.example.org/team"}, Jars: []string{"https://repo.example.org/flink"}, StateRoots: []string{}}}
+	p := policy.Policy{Images: []string{"registry.example.org/team"}, Jars: []string{"https://repo.example.org/flink"}, StateRoots: []string{}}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, spec := range []flink.Spec{{SQL: text}, {PodTemplate: text}, {FlinkConfiguration: map[string]string{"pipeline.cached-files": text}}} {
 			if err := p.CheckSpec(spec); err != nil && len(err.Error()) > 2000+len(text) {

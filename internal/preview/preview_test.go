@@ -27,7 +27,7 @@ var (
 
 func job(s flink.Spec, state flink.JobState) *preview.Job {
 	return &preview.Job{
-		Job:        flink.Job{Generation: 2, Spec: s, History: flink.History{Head: flink.Head{Kind: flink.HeadKnown, Snapshot: "file:/state/chk-1"}}},
+		Generation: 2, Spec: s, History: flink.History{Head: flink.Head{Kind: flink.HeadKnown, Snapshot: "file:/state/chk-1"}},
 		MayHaveRun: true, MayHaveState: true,
 		Status: flink.Status{State: state, Run: 1, Snapshot: flink.Snapshot{Path: "file:/state/chk-1", Kind: flink.KindCheckpoint}},
 	}

@@ -125,7 +125,7 @@ func (c testCase) read() ([]file, error) {
 	}
 	var files []file
 	for i, t := range c.job.all() {
-		f := file{source: source{path: filepath.Join(c.dir, names[i])}, table: t}
+		f := file{path: filepath.Join(c.dir, names[i]), table: t}
 		if t.isRead() || !c.Update { // an update replaces also a file that cannot be read
 			f, err = load(t, f.path)
 		}

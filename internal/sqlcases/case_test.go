@@ -10,7 +10,7 @@ import (
 
 func caseWith(t *testing.T, files map[string]string) testCase {
 	t.Helper()
-	c := testCase{Test: Test{Out: io.Discard}, dir: t.TempDir()}
+	c := testCase{Out: io.Discard, dir: t.TempDir()}
 	c.job = tables{Inputs: []table{orders(appends)}, Outputs: []table{{Name: "sums", Columns: orders(nil).Columns[:2]}}}
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(c.dir, name), []byte(text), 0o644); err != nil {

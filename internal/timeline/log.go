@@ -134,7 +134,7 @@ func (l Log) stepsOf(unread []flink.Transition, st flink.Status, heardAt time.Ti
 		}
 	}
 	var steps []step
-	last := step{Transition: flink.Transition{Generation: l.Generation}, term: l.Term, restart: l.Restart}
+	last := step{Generation: l.Generation, term: l.Term, restart: l.Restart}
 	for i, t := range unread {
 		s := step{Transition: t, term: st.Term, restart: l.Restart, heardAt: heardAt}
 		if i >= newest || l.Term == 0 {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/internal/rows"
 	"github.com/waterwheel-io/waterwheel/internal/trial"
 )
 
@@ -69,7 +68,7 @@ func TestTheFlinkOfATryDependsOnlyOnWhatTheStatementsNeed(t *testing.T) {
 
 func TestATryEndsWhenNoTableCanShowMore(t *testing.T) {
 	r := trial.Request{Rows: 2, Time: time.Minute}
-	full, short := trial.Table{Table: rows.Table{Rows: make([][]*string, 2)}}, trial.Table{Table: rows.Table{Rows: make([][]*string, 1)}}
+	full, short := trial.Table{Rows: make([][]*string, 2)}, trial.Table{Rows: make([][]*string, 1)}
 	changing, large := full, short
 	changing.Changes, large.More = true, true
 	for want, p := range map[string]trial.Progress{
@@ -136,7 +135,7 @@ func TestAnEmptyTableGetsOnlyReasonsThatAreKnown(t *testing.T) {
 func TestTheEndOfATryTellsOfLateRows(t *testing.T) {
 	end := func(ran time.Duration, late int64, finished bool) string {
 		job := trial.Job{Finished: finished, Operators: []trial.Operator{{Name: "WindowAggregate[2]", HasMetrics: true, Late: late}}}
-		full := trial.Table{Table: rows.Table{Rows: make([][]*string, 1)}}
+		full := trial.Table{Rows: make([][]*string, 1)}
 
 		return trial.Request{Rows: 1, Time: time.Minute}.End(trial.Progress{Job: job, Tables: []trial.Table{full}, Ran: ran})
 	}

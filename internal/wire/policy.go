@@ -33,9 +33,7 @@ func PolicyFromProto(p *flinkv1.OwnerPolicy) policy.Owner {
 	return policy.Owner{
 		ServiceAccounts: accounts, MaxDisk: p.GetMaxDisk(),
 		Kubernetes: p.GetKubernetes(), OwnImages: slices.Clone(p.GetOwnImages()), Allow: allowListFromProto(p.GetAllow()),
-		Lists: policy.Lists{
-			Images: allowListFromProto(p.GetImages()), Jars: allowListFromProto(p.GetJars()), StateRoots: allowListFromProto(p.GetStateRoots()),
-		},
+		Images: allowListFromProto(p.GetImages()), Jars: allowListFromProto(p.GetJars()), StateRoots: allowListFromProto(p.GetStateRoots()),
 		FailureTexts: p.GetFailureTexts(), Logs: p.GetLogs(), FlinkUI: p.GetFlinkUi(), Rows: p.GetRows(), Window: p.GetWindow(), NoWeeklyCheck: p.GetNoWeeklyCheck(),
 	}
 }

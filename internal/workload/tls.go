@@ -42,7 +42,7 @@ func (s *Source) Beside(own *tls.Config) *tls.Config {
 // Client is the configuration of an agent that dials the hub with exactly this SPIFFE ID.
 func (s *Source) Client(hubID string) *tls.Config {
 	cfg := identity.WorkloadTLS()
-	cfg.InsecureSkipVerify = true // VerifyConnection verifies, by SPIFFE ID instead of host name
+	cfg.InsecureSkipVerify = true //nolint:gosec // VerifyConnection verifies, by SPIFFE ID instead of host name
 	cfg.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return s.certificate() }
 	cfg.VerifyConnection = func(state tls.ConnectionState) error { return s.CheckHub(state, hubID) }
 

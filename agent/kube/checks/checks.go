@@ -146,7 +146,7 @@ func (s *Server) Quotas(ctx context.Context, namespace string) ([]Left, error) {
 			if !ok {
 				continue
 			}
-			left := hard.DeepCopy()
+			left := hard
 			left.Sub(q.Status.Used[name])
 			l := Left{Quota: q.Name, Resource: string(name), Left: left.String(), Hard: hard.String(), None: left.Sign() <= 0}
 			if strings.HasSuffix(string(name), "memory") {

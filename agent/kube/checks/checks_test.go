@@ -75,7 +75,7 @@ func (a *api) server(t *testing.T) *Server {
 	web := httptest.NewServer(a)
 	t.Cleanup(web.Close)
 	// In JSON, so that the answers above can be read.
-	s, err := New(&rest.Config{Host: web.URL, ContentConfig: rest.ContentConfig{ContentType: "application/json", AcceptContentTypes: "application/json"}})
+	s, err := New(&rest.Config{Host: web.URL, ContentType: "application/json", AcceptContentTypes: "application/json"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -37,7 +37,7 @@ func (m *memory) serve(r *http.Request) (*http.Response, error) {
 		return &http.Response{StatusCode: code, Request: r, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(bytes.NewReader(text))}, nil
 	}
 	no := func(code int, why metav1.StatusReason) (*http.Response, error) {
-		return answer(code, metav1.Status{TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure, Code: int32(code), Reason: why})
+		return answer(code, metav1.Status{Kind: "Status", APIVersion: "v1", Status: metav1.StatusFailure, Code: int32(code), Reason: why})
 	}
 	if r.Method == http.MethodGet {
 		if m.lease == nil {
@@ -171,7 +171,7 @@ func (w *way) renewed() time.Time {
 
 func (w *way) config(identity string) Config {
 	return Config{API: &rest.Config{
-		Host: "http://api.invalid", Transport: w, QPS: -1, ContentConfig: rest.ContentConfig{ContentType: "application/json", AcceptContentTypes: "application/json"},
+		Host: "http://api.invalid", Transport: w, QPS: -1, ContentType: "application/json", AcceptContentTypes: "application/json",
 	}, Namespace: "default", Identity: identity}
 }
 

@@ -121,7 +121,7 @@ func TestNobodyIsWaitedForWhereNobodyHoldsTheLease(t *testing.T) {
 	if exists, err := Exists(t.Context(), Config{API: api, Namespace: "default", Name: name}); !exists || err != nil {
 		t.Errorf("exists: %v %v", exists, err)
 	}
-	if _, err := leases(t).Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "as-installed"}}, metav1.CreateOptions{}); err != nil {
+	if _, err := leases(t).Create(t.Context(), &coordinationv1.Lease{Name: "as-installed"}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 { // as installed, and after it was ended
@@ -140,7 +140,7 @@ func TestNobodyIsWaitedForWhereNobodyHoldsTheLease(t *testing.T) {
 }
 
 func TestOneThatLosesASeizedLeaseIsToldToStop(t *testing.T) {
-	if _, err := leases(t).Create(t.Context(), &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: "twice"}}, metav1.CreateOptions{}); err != nil {
+	if _, err := leases(t).Create(t.Context(), &coordinationv1.Lease{Name: "twice"}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	one := seize(t, "twice")

@@ -93,7 +93,7 @@ func (s *Seized) takeOnce(ctx context.Context) error {
 	}
 	was, err := s.api.Get(ctx, s.c.Name, metav1.GetOptions{})
 	if apierrors.IsNotFound(err) {
-		made := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Name: s.c.Name}, Spec: mine}
+		made := &coordinationv1.Lease{Name: s.c.Name, Spec: mine}
 		if s.lease, err = s.api.Create(ctx, made, metav1.CreateOptions{}); err != nil {
 			return err
 		}

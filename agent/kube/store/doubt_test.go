@@ -50,7 +50,7 @@ func refusing(next http.RoundTripper, name string, on *atomic.Bool) http.RoundTr
 // answer is one of the API server that says no.
 func answer(r *http.Request, code int, reason metav1.StatusReason, message string) *http.Response {
 	no := text(metav1.Status{
-		TypeMeta: metav1.TypeMeta{Kind: "Status", APIVersion: "v1"}, Status: metav1.StatusFailure,
+		Kind: "Status", APIVersion: "v1", Status: metav1.StatusFailure,
 		Code: int32(code), Reason: reason, Message: message,
 	})
 

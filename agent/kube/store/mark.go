@@ -165,9 +165,9 @@ func (b *backend) putMark(ctx context.Context, m records.Mark) error {
 func (b *backend) writeMark(ctx context.Context, m records.Mark, writer int64) error {
 	ctx, cancel := context.WithTimeout(ctx, callLimit)
 	defer cancel()
-	next := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+	next := &corev1.ConfigMap{
 		Name: b.o.ConfigMap, Labels: map[string]string{"waterwheel.dev/managed-by": "agent"},
-	}}
+	}
 	if b.config != nil {
 		next = b.config.DeepCopy()
 		next.ManagedFields = nil

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/validate/content"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -182,7 +183,7 @@ func objectName(uid string) string {
 
 // label makes a value fit to be one of a label: "" if it is not.
 func label(v string) string {
-	if len(validation.IsValidLabelValue(v)) > 0 {
+	if len(content.IsLabelValue(v)) > 0 {
 		return ""
 	}
 

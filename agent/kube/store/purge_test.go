@@ -21,7 +21,7 @@ func TestAPurgeLeavesNothingOfTheAgentAndTouchesNothingElse(t *testing.T) {
 	p.limited()
 	secrets := p.client.CoreV1().Secrets(p.name)
 	for _, name := range []string{"waterwheel-agent-join", "waterwheel-agent-keys", "somebody-elses"} {
-		if _, err := secrets.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{}); err != nil {
+		if _, err := secrets.Create(t.Context(), &corev1.Secret{Name: name}, metav1.CreateOptions{}); err != nil {
 			t.Fatal(err)
 		}
 	}

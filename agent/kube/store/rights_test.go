@@ -30,14 +30,14 @@ func (p *place) limited() {
 		p.t.Fatal(err)
 	}
 	user := "agent-of-" + p.name
-	_, err = p.client.RbacV1().Roles(p.name).Create(p.t.Context(), &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: "agent"}, Rules: rules}, metav1.CreateOptions{})
+	_, err = p.client.RbacV1().Roles(p.name).Create(p.t.Context(), &rbacv1.Role{Name: "agent", Rules: rules}, metav1.CreateOptions{})
 	if err != nil {
 		p.t.Fatal(err)
 	}
 	if _, err := p.client.RbacV1().RoleBindings(p.name).Create(p.t.Context(), &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "agent"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "agent"},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
+		Name:     "agent",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "Role", Name: "agent"},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: user}},
 	}, metav1.CreateOptions{}); err != nil {
 		p.t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func TestTheChartsRoleIsEnough(t *testing.T) {
 	p := newPlace(t)
 	p.limited()
 	if _, err := p.client.CoreV1().Secrets(p.name).Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "waterwheel-agent-join"}, StringData: map[string]string{"token": "wwj1.x"},
+		Name: "waterwheel-agent-join", StringData: map[string]string{"token": "wwj1.x"},
 	}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

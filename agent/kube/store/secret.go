@@ -115,8 +115,8 @@ func (s *Secret) swap(name string, data []byte) error {
 		whole[name] = data
 		s.tried[name] = bytes.Clone(data)
 		_, err := s.api.Create(ctx, &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Name: s.name, Labels: map[string]string{"waterwheel.dev/managed-by": "agent"}},
-			Type:       corev1.SecretTypeOpaque, Data: whole,
+			Name: s.name, Labels: map[string]string{"waterwheel.dev/managed-by": "agent"},
+			Type: corev1.SecretTypeOpaque, Data: whole,
 		}, metav1.CreateOptions{FieldManager: manager})
 
 		return err

@@ -169,7 +169,7 @@ func TestAUsedJoinTokenGoesWithItsSecret(t *testing.T) {
 	}
 	secrets := p.client.CoreV1().Secrets(p.name)
 	if _, err := secrets.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Name: "join"}, StringData: map[string]string{"token": "wwj1.x\n"},
+		Name: "join", StringData: map[string]string{"token": "wwj1.x\n"},
 	}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}

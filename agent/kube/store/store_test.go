@@ -41,7 +41,7 @@ func memory(run int32, checkpoint int64) plan.Memory {
 
 	return plan.Memory{
 		Term: 1, LastRun: run, HadSnapshot: true, Snapshot: snap,
-		Current: &plan.RunRecord{Run: r, Phase: plan.PhaseProven, Job: plan.Job{Checkpoint: snap}},
+		Current: &plan.RunRecord{Run: r, Phase: plan.PhaseProven, Checkpoint: snap},
 	}
 }
 

@@ -150,7 +150,7 @@ func newPlace(t *testing.T) *place {
 		t.Fatal(err)
 	}
 	name := fmt.Sprintf("store-%d", spaces.Add(1))
-	if _, err := client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}, metav1.CreateOptions{}); err != nil {
+	if _, err := client.CoreV1().Namespaces().Create(t.Context(), &corev1.Namespace{Name: name}, metav1.CreateOptions{}); err != nil {
 		t.Fatal(err)
 	}
 	p := &place{t: t, name: name, objects: person(t).Resource(resource()).Namespace(name), client: client, calls: &calls{}}

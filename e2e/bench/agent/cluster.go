@@ -72,7 +72,7 @@ func NewCluster(tb testing.TB, controllers bool) *Cluster {
 	ctx := tb.Context()
 	must(tb, c.Namespaces(ctx, Own, Namespace))
 	for name, namespace := range map[rbac.Holder]string{rbac.Agent: Own, rbac.JobManager: Namespace, rbac.TaskManager: Namespace} {
-		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: string(name)}}
+		account := &corev1.ServiceAccount{Name: string(name)}
 		_, err := c.Client.CoreV1().ServiceAccounts(namespace).Create(ctx, account, metav1.CreateOptions{})
 		must(tb, err)
 	}
@@ -91,7 +91,7 @@ func must(tb testing.TB, err error) {
 // Namespaces makes namespaces.
 func (c *Cluster) Namespaces(ctx context.Context, names ...string) error {
 	for _, name := range names {
-		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		ns := &corev1.Namespace{Name: name}
 		if _, err := c.Client.CoreV1().Namespaces().Create(ctx, ns, metav1.CreateOptions{}); err != nil {
 			return fmt.Errorf("make namespace %s: %w", name, err)
 		}
@@ -106,7 +106,7 @@ func (c *Cluster) grant(ctx context.Context) error {
 		if r.Metadata.Name != string(rbac.Agent) {
 			continue // no pod runs
 		}
-		role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Name: r.Metadata.Name}}
+		role := &rbacv1.Role{Name: r.Metadata.Name}
 		for _, rule := range r.Rules {
 			role.Rules = append(role.Rules, rbacv1.PolicyRule{
 				APIGroups: rule.APIGroups, Resources: rule.Resources, ResourceNames: rule.ResourceNames, Verbs: rule.Verbs,

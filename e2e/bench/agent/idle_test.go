@@ -13,7 +13,7 @@ import (
 )
 
 func TestWhatIsDueLaterCountsToo(t *testing.T) {
-	r := idleResult{idleOptions: idleOptions{jobs: 100, window: 15 * time.Minute, limit: 6}}
+	r := idleResult{jobs: 100, window: 15 * time.Minute, limit: 6}
 	r.asked = Tally{Requests: 25, Leases: 450, By: map[string]int{"get:configmaps": 25}}
 	if got := r.perJobHour(); got != 1+4 { // one in the window, and a status each quarter of an hour
 		t.Errorf("%g", got)

@@ -53,7 +53,7 @@ func install(b *testing.B, c *Cluster, kubeconfig string) *installation {
 	var invited adminv1.InviteClusterResponse
 	in.call(adminv1connect.TenantServiceCreateTenantProcedure, adminv1.CreateTenantRequest_builder{Name: Tenant}.Build(), new([]byte))
 	in.call(adminv1connect.ClusterServiceInviteClusterProcedure, adminv1.InviteClusterRequest_builder{Name: in.jobs[0].Spec.Cluster, Tenants: []string{Tenant}}.Build(), &invited)
-	token := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "waterwheel-agent-join"}, StringData: map[string]string{"token": invited.GetToken()}}
+	token := &corev1.Secret{Name: "waterwheel-agent-join", StringData: map[string]string{"token": invited.GetToken()}}
 	_, err := c.Client.CoreV1().Secrets(Own).Create(b.Context(), token, metav1.CreateOptions{})
 	must(b, err)
 

@@ -36,7 +36,7 @@ func handIn(ctx context.Context, client kubernetes.Interface, run flink.Run, at 
 		render.LeaderConfigMap(run):     {graphKey + run.JobID(): "rO0ABXNy"},
 	} {
 		cm := &corev1.ConfigMap{
-			ObjectMeta: metav1.ObjectMeta{Name: name, Labels: render.HighAvailabilitySelector(run), Annotations: note}, Data: data,
+			Name: name, Labels: render.HighAvailabilitySelector(run), Annotations: note, Data: data,
 		}
 		_, err := client.CoreV1().ConfigMaps(Namespace).Create(ctx, cm, metav1.CreateOptions{})
 		if err != nil && !apierrors.IsAlreadyExists(err) {

@@ -82,8 +82,8 @@ func ofRun(anchor *corev1.ConfigMap, keys map[string]*corev1.Secret) ([]object, 
 		return nil, fmt.Errorf("run %s has no Secret", l.Run)
 	}
 	fresh := &corev1.Secret{
-		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"}, Data: secret.Data, Type: secret.Type, Immutable: secret.Immutable,
-		ObjectMeta: metav1.ObjectMeta{Name: secret.Name, Labels: secret.Labels, Annotations: secret.Annotations, OwnerReferences: secret.OwnerReferences},
+		APIVersion: "v1", Kind: "Secret", Data: secret.Data, Type: secret.Type, Immutable: secret.Immutable,
+		Name: secret.Name, Labels: secret.Labels, Annotations: secret.Annotations, OwnerReferences: secret.OwnerReferences,
 	}
 	all := append(o.All(), service, fresh)
 	out := make([]object, len(all))

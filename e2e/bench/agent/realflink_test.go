@@ -86,7 +86,7 @@ func startRealFlink(b *testing.B, c *Cluster) flink.Run {
 	dist, err := flinkdist.Fetch(ctx, flinkdist.Options{Version: order.Spec.FlinkVersion})
 	must(b, err)
 	_, err = c.Client.RbacV1().RoleBindings(Namespace).Create(ctx, &rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: "flink"}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "cluster-admin"},
+		Name: "flink", RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: "cluster-admin"},
 		Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: AgentUser}},
 	}, metav1.CreateOptions{})
 	must(b, err)

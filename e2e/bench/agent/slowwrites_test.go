@@ -73,5 +73,5 @@ func (s *slowWrites) before(b *testing.B, c *Cluster) *rest.Config {
 	server.StartTLS()
 	b.Cleanup(server.Close)
 	trusted := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
-	return &rest.Config{Host: server.URL, BearerToken: api.BearerToken, TLSClientConfig: rest.TLSClientConfig{CAData: trusted}}
+	return &rest.Config{Host: server.URL, BearerToken: api.BearerToken, CAData: trusted}
 }

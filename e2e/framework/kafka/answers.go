@@ -18,7 +18,7 @@ type answers struct {
 }
 
 func newAnswers(readID, keys int) *answers {
-	return &answers{Report: Report{Sent: int64(keys), Missing: int64(keys)}, readID: readID, seen: make([]bool, keys)}
+	return &answers{Sent: int64(keys), Missing: int64(keys), readID: readID, seen: make([]bool, keys)}
 }
 
 func (a *answers) add(row []byte) {

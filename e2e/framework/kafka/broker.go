@@ -69,12 +69,13 @@ func Start(tb testing.TB, o Options) *Broker {
 	must(tb, err)
 	const loopback = "127.0.0.1"
 	host := cmp.Or(o.Host, loopback)
-	b := &Broker{options: o, Broker: kafkadist.Broker{
-		Java: jdk.Java, ClassPath: classPath, Dir: tb.TempDir(),
+	b := &Broker{
+		options: o,
+		Java:    jdk.Java, ClassPath: classPath, Dir: tb.TempDir(),
 		Plain: framework.FreeAddress(tb, host), SASL: framework.FreeAddress(tb, host), Controller: framework.FreeAddress(tb, loopback),
 		User: User, Password: Password, TransactionVersion: o.TransactionVersion,
 		Properties: []string{"auto.create.topics.enable=false", "transaction.abort.timed.out.transaction.cleanup.interval.ms=1000"},
-	}}
+	}
 	if o.ACLs {
 		b.Properties = append(b.Properties, "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer", "allow.everyone.if.no.acl.found=true")
 	}

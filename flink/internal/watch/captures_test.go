@@ -9,7 +9,7 @@ import (
 )
 
 func capturing(table string) flink.SourceObserved {
-	return flink.SourceObserved{Source: flink.Source{Slot: "copy_" + table}, Operator: "Source: " + table + "[1]", Captures: true, Database: "db:5432/shop"}
+	return flink.SourceObserved{Slot: "copy_" + table, Operator: "Source: " + table + "[1]", Captures: true, Database: "db:5432/shop"}
 }
 
 func TestASlotIsLeftUntilItsDatabaseLacksIt(t *testing.T) {

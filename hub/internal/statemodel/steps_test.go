@@ -55,7 +55,7 @@ var steps = []step{
 // newWorld has a job that has run the good version in the first cluster for two checkpoints.
 func newWorld(f flaw) world {
 	w := world{flaw: f, now: time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)}
-	j := move.Job{Job: flink.Job{UID: uid, Name: "clicks", Generation: 1}, Holder: flink.Assignment{JobUID: uid, ClusterUID: clusterNames[0], Term: 1}}
+	j := move.Job{UID: uid, Name: "clicks", Generation: 1, Holder: flink.Assignment{JobUID: uid, ClusterUID: clusterNames[0], Term: 1}}
 	j.Spec.State = flink.StateRunning
 	withVersion(good)(&j.Spec)
 	w.save(j)

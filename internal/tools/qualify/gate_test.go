@@ -35,7 +35,7 @@ type checkout struct {
 }
 
 func newCheckout(t *testing.T, targets ...string) *checkout {
-	c := &checkout{t: t, gate: gate{root: t.TempDir(), turnFile: filepath.Join(t.TempDir(), "turn"), release: "1.0.0-rc.1", out: t.Output()}}
+	c := &checkout{t: t, root: t.TempDir(), turnFile: filepath.Join(t.TempDir(), "turn"), release: "1.0.0-rc.1", out: t.Output()}
 	for _, target := range targets {
 		c.shards = append(c.shards, part{name: target, proves: "it works", calls: []string{target + " SEED=" + seedMark}}.divide(nil)...)
 	}
@@ -315,9 +315,9 @@ func TestAPartHasOneRowAndTheResultOfItsWorstShard(t *testing.T) {
 	wantRow("not run |  | 1")
 
 	day := time.Date(2030, 1, 31, 0, 0, 0, 0, time.UTC)
-	r.add(slow[1], attempt{revision: revision{Commit: "first"}, Began: day, Result: passed})
+	r.add(slow[1], attempt{Commit: "first", Began: day, Result: passed})
 	wantRow("not run (1 of 2 shards passed) |  | 1")
-	r.add(slow[0], attempt{revision: revision{Commit: "second"}, Began: day.AddDate(0, 0, 1), Result: passed})
+	r.add(slow[0], attempt{Commit: "second", Began: day.AddDate(0, 0, 1), Result: passed})
 	wantRow("passed | 2030-01-31 at `first` ✓ | 1")
 	r.add(slow[0], attempt{Result: failed, Faults: []string{"TestSeek"}})
 	wantRow("failed (1 of 2 shards passed; TestSeek) | 2030-01-31 at `first` | 2")

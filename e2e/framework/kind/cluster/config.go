@@ -23,8 +23,8 @@ func kindConfig(c *Cluster, o Options) *v1alpha4.Cluster {
 		ExtraMounts: []v1alpha4.Mount{{HostPath: c.policyFile(), ContainerPath: auditNodePolicy, Readonly: true}},
 	}
 	conf := &v1alpha4.Cluster{
-		TypeMeta: v1alpha4.TypeMeta{Kind: "Cluster", APIVersion: "kind.x-k8s.io/v1alpha4"},
-		Name:     c.Name,
+		Kind: "Cluster", APIVersion: "kind.x-k8s.io/v1alpha4",
+		Name: c.Name,
 		// the node built here has a network of its own; kind's comes as an image
 		Networking: v1alpha4.Networking{DisableDefaultCNI: builtHere(o.Image)},
 	}
