@@ -222,6 +222,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3811305500),
 		// The first run of the last good version in a cluster is a return, and is killed before it works.
 		drawMix(3580267755),
+		// The target of a move is removed, and its last report advises an edit that the move refuses.
+		drawMix(437011818),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

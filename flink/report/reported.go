@@ -46,7 +46,8 @@ func agentReported(f *Facts, e *flink.Explanation) (finding, bool) {
 	case f.Move.awaitsTarget():
 		return finding{reason: found.reason, since: found.since, remedies: found.remedies}, true // the report is of the lost cluster
 	case f.Cluster.Freshness != Live:
-		if frame = "Last report: "; holds(f.reported, flink.ConditionReady) {
+		isAdviceRefused := f.Cluster.Freshness == Frozen && f.Move.isUnderWay() // the spec cannot change until a person ends the move
+		if frame = "Last report: "; holds(f.reported, flink.ConditionReady) || isAdviceRefused {
 			found.says = string(f.reported.State)
 		}
 	case f.Move.isUndecided() && f.reported.State == flink.Suspended:
