@@ -224,6 +224,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3580267755),
 		// The target of a move is removed, and its last report advises an edit that the move refuses.
 		drawMix(437011818),
+		// A failover waits for the first report of an undeleted job, and the lost cluster comes back with it.
+		drawMix(4255875918),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -251,6 +251,9 @@ func (f *failover) carryOut(d *draft) {
 		if f.Chosen != "" {
 			d.endConsentOpenSince(f.Began)
 		}
+		if hasNothingToStartFrom := f.Below == "" && f.Chosen == "" && f.ChoiceGivenIn == 0; hasNothingToStartFrom {
+			f.Below = d.directory(&f.journey) // the lost cluster may be back
+		}
 		f.Fences, f.Storage = target.Agent.Fences && f.Below != "", ""
 		if target.ReadsCopy {
 			f.Storage = flink.StorageCopy
