@@ -190,7 +190,8 @@ func (s *scenario) readStatus() {
 		s.readSpec()
 	}
 	if st.GetSummary().GetStuck() && st.GetState() == string(flink.Running) && !summary.Moving(st) {
-		s.endRequests("was refused", (*request).isRestart)
+		running := s.shownRun() // if a restart has started it, what is stuck is a later edit
+		s.endRequests("was refused", func(r *request) bool { return r.isRestart() && r.startedBy != running })
 	}
 	isPending := func(r *request) bool { return !r.hasActed() && (r.isRestart() || r.wasInSpec) }
 	isNewFailover := s.isLost() && !st.GetMove().GetBeganAt().AsTime().Equal(s.lastMoveAt)

@@ -226,6 +226,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(437011818),
 		// A failover waits for the first report of an undeleted job, and the lost cluster comes back with it.
 		drawMix(4255875918),
+		// An edit is refused while the run of a restart has saved nothing, and a consent follows.
+		drawMix(4255878654),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)
