@@ -228,6 +228,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(4255875918),
 		// An edit is refused while the run of a restart has saved nothing, and a consent follows.
 		drawMix(4255878654),
+		// A job arrives with a stateless version that crashes, and its cluster is replaced before that has saved.
+		drawMix(4255879205),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -212,6 +212,8 @@ func (f *failover) keptBesideStatelessRun(facts Facts, newest found) (found, boo
 		return found{path: head.Snapshot}, true
 	case isStateless && newest.path != "" && newest.place.run == before:
 		return newest, true
+	case isStateless && newest.path == "" && sign.Run == 1 && !isHeadOfTerm: // the job arrived with that version
+		return f.lastReported(facts.Target.Inventory, facts.Named), true
 	}
 	return found{path: head.Snapshot}, isStateless && isHeadOfTerm && head.Run >= before
 }
