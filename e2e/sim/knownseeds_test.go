@@ -230,6 +230,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(4255878654),
 		// A job arrives with a stateless version that crashes, and its cluster is replaced before that has saved.
 		drawMix(4255879205),
+		// A restart is given up in a cluster that is cut off, a later run saves, and the cluster is destroyed.
+		drawMix(3731223020),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

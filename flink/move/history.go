@@ -85,10 +85,11 @@ func (d *draft) wish() Wish {
 		return Wish{}
 	}
 	isStarting := st.Run > 0 && !st.Restored.Proven && flink.SamePath(cmp.Or(st.Restored.Intended, flink.FromNothing), i.From)
-	if isStarting && st.RecordedRestart >= i.ID.Restart {
+	hasBegun := isStarting && st.RecordedRestart >= i.ID.Restart
+	if hasBegun {
 		st.Run--
 	}
-	return Wish{From: i.From, Restart: i.ID.Restart, AfterRun: st.Run}
+	return Wish{From: i.From, Restart: i.ID.Restart, AfterRun: st.Run, HasBegun: hasBegun}
 }
 
 func (d *draft) close(i flink.Intent, outcome flink.IntentOutcome) {

@@ -168,6 +168,7 @@ func (f *failover) newestState(facts Facts) found {
 	}
 	state := onlyOne(byTerm[watched])
 	kept, isKept := f.keptBesideStatelessRun(facts, state)
+	hasSavedSinceWish := f.Wish.HasBegun && watched == f.Term && state.place.run > f.Wish.AfterRun
 	switch savedNothing := state.place.run < sign.Run; {
 	case f.mayHaveBeenUndeleted(sign):
 		return f.doubtOfUndelete()
@@ -176,7 +177,7 @@ func (f *failover) newestState(facts Facts) found {
 		return state
 	case f.mayHaveNewerStateElsewhere(sign, state):
 		return f.doubtOfElsewhere(sign)
-	case f.Wish.From != "" && !sameSnapshot(sign.Origin, f.Wish.From):
+	case f.Wish.From != "" && !hasSavedSinceWish && !sameSnapshot(sign.Origin, f.Wish.From):
 		state.doubt = "it is not known whether the restart " + fromWords(f.Wish.From) + " was carried out"
 		return state
 	case savedNothing && f.startedInVain(sign, facts.CalledOff):
