@@ -232,6 +232,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(4255879205),
 		// A restart is given up in a cluster that is cut off, a later run saves, and the cluster is destroyed.
 		drawMix(3731223020),
+		// The backup has a job from before its deletion, its cluster is removed again, and Git asks for a failover.
+		drawMix(3731223108),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -188,6 +188,32 @@ func TestAJobThatWasDeletedAndCreatedAgainKeepsItsName(t *testing.T) {
 	}
 }
 
+func TestAJobOfARemovedClusterGivesItsNameToALaterJob(t *testing.T) {
+	for name, returnsLate := range map[string]bool{"which is known at the removal": false, "whose cluster returns later": true} {
+		t.Run(name, func(t *testing.T) {
+			withBackup(t, []string{"j"}, func(f *fleet) {
+				f.delete("j")
+				f.apply("j", "south", 2)
+				f.ready("j")
+				want := f.jobs("j")
+				f.link("north").Cut()
+				if returnsLate {
+					f.link("south").Cut()
+				}
+
+				f.restore()
+				f.run("cluster remove north --force")
+				if returnsLate {
+					f.link("south").Heal()
+				}
+				f.rest()
+				f.sameJobs(want)
+				f.recoverShows("Nothing to settle")
+			})
+		})
+	}
+}
+
 func TestAJobWhoseNameIsTakenCanBeDiscarded(t *testing.T) {
 	withBackup(t, []string{"j"}, func(f *fleet) {
 		f.delete("j")

@@ -35,7 +35,7 @@ type Offer struct {
 	Preparing   bool // the hub is preparing a move to this cluster, in this term
 	Job         *Job // nil: the hub has none with this uid
 	NameTaken   bool // another job has its name,
-	NameMissing bool // and that job is Missing
+	NameMissing bool // and that job is Missing, or its cluster was removed
 }
 
 // JudgeOffer decides about an offered order.

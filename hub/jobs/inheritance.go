@@ -3,9 +3,11 @@ package jobs
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
+	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -38,4 +40,18 @@ func (s *Service) settleInheritance(ctx context.Context, successorUID string) er
 		}
 	}
 	return nil
+}
+
+// isLeftBehind reports whether a job is still in a cluster that was removed, which can never confirm it.
+func isLeftBehind(t *store.Txn, j store.Job) bool {
+	return command.IsRemoved(holderOf(t, j)) && !j.Moving()
+}
+
+// isNameAwaited reports whether a later job waits for the name of a job. That proves a deletion which a restored hub has lost, and a
+// failover would run the job a second time, from older state.
+func isNameAwaited(t *store.Txn, j store.Job) bool {
+	return slices.ContainsFunc(j.Namesakes, func(n store.Namesake) bool {
+		_, isQueued := queued(t, n)
+		return isQueued
+	})
 }

@@ -76,7 +76,7 @@ func (s *Service) takeOffer(t *store.Txn, row store.FeedRow, order flink.Order, 
 	facts.Closed = !t.MayHave(row)
 	facts.Term, facts.StandBy, facts.Job = row.Term, recovery.StandsBy(order), knownJob(t, row)
 	facts.StandBy = facts.StandBy || rehearsal.IsMarked(order.Annotations) // it must not become a job either
-	facts.NameTaken, facts.NameMissing = taken, named.Unclear == recovery.Missing
+	facts.NameTaken, facts.NameMissing = taken, named.Unclear == recovery.Missing || taken && isLeftBehind(t, named)
 	j, _ := t.Job(row.UID)
 	own, told := t.Order(row.ClusterUID, row.UID)
 	facts.Preparing = told && command.MovesTo(j, row.ClusterUID) && j.Move.Phase == move.Preparing && own.Term == row.Term

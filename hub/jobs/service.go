@@ -163,11 +163,13 @@ func (s *Service) Gone(ctx context.Context, clusterUID, jobUID string, term int3
 func (s *Service) Abandon(t *store.Txn, clusterUID string) {
 	var dropped []string
 	for _, uid := range t.JobsOf(clusterUID) {
-		j, ok := t.Job(uid)
-		if !ok || !j.Deleting {
-			continue
+		switch j, _ := t.Job(uid); {
+		case j.Deleting:
+			dropped = append(dropped, object(j.Tenant, j.Name)+s.dropDeleted(t, j, false))
+		case isNameAwaited(t, j) && isLeftBehind(t, j):
+			dropped = append(dropped, object(j.Tenant, j.Name)+s.lastSnapshot(uid))
+			s.drop(t, j)
 		}
-		dropped = append(dropped, object(j.Tenant, j.Name)+s.dropDeleted(t, j, false))
 	}
 	if len(dropped) > 0 {
 		t.Note("force; jobs that were being deleted: " + strings.Join(dropped, ", "))
