@@ -234,6 +234,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3731223020),
 		// The backup has a job from before its deletion, its cluster is removed again, and Git asks for a failover.
 		drawMix(3731223108),
+		// A restored hub deletes a job whose orphaned run was killed.
+		drawMix(2253536881),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

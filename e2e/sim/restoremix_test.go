@@ -68,6 +68,7 @@ func (s *scenario) restore(file string) {
 	case strings.Contains(out, "Missing") && failsOver: // nothing runs it, and a person has to find its state
 		s.obey("recover accept clicks", out)
 		s.deleteJob()
+		s.awaitDeletion() // its last run may be dead, and can then write no savepoint
 		s.leavesNothing()
 	case strings.Contains(out, "Missing") && hasLostCluster: // it has moved since the backup, and that cluster was removed
 		s.obey("recover accept clicks", out)
