@@ -94,6 +94,10 @@ func (s *scenario) askByCommand(args []string) []*request {
 	switch {
 	case args[0] == "allow-change":
 		return s.askForChange(flink.StateChange{ID: valueOf(args, "--id"), State: valueOf(args, "--state")})
+	case args[0] == "rollback": // as the manual says, it brings back upgradeMode: stateless if that version runs
+		if running, _ := s.running(); isStateless(running) {
+			return []*request{s.open(request{allows: emptyStart, setting: isStateless})}
+		}
 	case args[0] != "restart", slices.Contains(args, "--dry-run"):
 	case slices.Contains(args, "--empty"):
 		return []*request{s.open(request{allows: emptyStart})}

@@ -236,6 +236,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3731223108),
 		// A restored hub deletes a job whose orphaned run was killed.
 		drawMix(2253536881),
+		// The job has returned to a stateless version, a rollback makes that its spec, and it fails over.
+		drawMix(3537032402),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)
