@@ -238,6 +238,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(2253536881),
 		// The job has returned to a stateless version, a rollback makes that its spec, and it fails over.
 		drawMix(3537032402),
+		// The hub and the cluster that knew a consent as used are both lost, and Git still has it.
+		drawMix(3537040782),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

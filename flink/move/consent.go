@@ -1,9 +1,11 @@
 package move
 
 import (
+	"slices"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 )
 
 // A consent counts once, and a lost cluster may have used it unseen. The state that it has left needs no second consent, but an
@@ -23,4 +25,20 @@ func (d *draft) endConsentOfLostCluster() {
 			d.endConsentOpenSince(m.Began)
 		}
 	}
+}
+
+// endConsentOfLostHistory ends the first consent with which a job would arrive after the hub and its cluster were both lost. Nobody
+// is left who knows whether it is used up, and an old manifest may have brought it back. The refusal that follows has a new id.
+func (f *failover) endConsentOfLostHistory(d *draft) {
+	j := &d.job
+	hasEndedOne := slices.ContainsFunc(j.History.Intents, func(i flink.Intent) bool {
+		return i.IsConsent() && i.Outcome == flink.IntentNotKnown && !i.ClosedAt.Before(f.Began)
+	})
+	if !f.LostTerms || hasEndedOne {
+		return
+	}
+	if f.Spec != nil {
+		j.History = history.Follow(j.History, history.Edit{Generation: j.Generation + 1, Spec: *f.Spec, Who: f.By, At: d.now})
+	}
+	d.close(d.open().Consent, flink.IntentNotKnown)
 }

@@ -269,6 +269,7 @@ func (f *failover) carryOut(d *draft) {
 		} else {
 			d.endConsentOpenSince(f.Began)
 		}
+		f.endConsentOfLostHistory(d)
 		how := f.settleArrival(d.facts(f.stored()))
 		if arrival := d.pendingArrival(); arrival.Kind == flink.IntentStateNotKnown {
 			f.Doubted = cmp.Or(f.Doubted, arrival.From)
