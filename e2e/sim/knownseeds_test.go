@@ -240,6 +240,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3537032402),
 		// The hub and the cluster that knew a consent as used are both lost, and Git still has it.
 		drawMix(3537040782),
+		// The job is in a removed cluster, and the new one of that name is cordoned.
+		drawMix(884559553),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

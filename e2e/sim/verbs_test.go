@@ -112,7 +112,13 @@ func (s *scenario) anyCluster() string { return pick(s, s.holder(), s.other()) }
 
 // reapply is a pipeline that applies the unchanged file, wherever the job is by now.
 func (s *scenario) reapply() {
-	if out, code := s.apply(s.file); code != 0 && strings.Contains(out, "cordoned") && !s.file.Placed() {
+	out, code := s.apply(s.file)
+	uncordon := "uncordon " + s.file.Cluster
+	if runsNowhere := s.job.GetStatus().GetFreshness() == "frozen"; runsNowhere && code != 0 && strings.Contains(out, uncordon) {
+		s.obey(uncordon, out) // its cluster was removed, so the file asks for a place in the new one of that name
+		out, code = s.apply(s.file)
+	}
+	if code != 0 && strings.Contains(out, "cordoned") && !s.file.Placed() {
 		s.breaks(wayOut, "the unchanged file is refused")
 	}
 }
