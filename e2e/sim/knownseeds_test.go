@@ -242,6 +242,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3537040782),
 		// The job is in a removed cluster, and the new one of that name is cordoned.
 		drawMix(884559553),
+		// A cluster without a fence is cut off with an open consent, and takes it after the failover has.
+		drawMix(884560228),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -169,6 +169,9 @@ func (o *oracle) counts(r *request, start sim.Event) bool {
 func (o *oracle) cannotKnowOfUse(r *request, start sim.Event) bool {
 	term := start.Launch.Run.Term
 	_, isLost := o.lostAt[min(term, r.usedIn)]
+	if isCutOffSide := isLost && term < r.usedIn; isCutOffSide && !r.isRestart() {
+		return true // it has gone on saving, so its snapshot can be a later one
+	}
 	isLost = isLost || o.destroyed[o.terms[r.usedIn]]
 	return isLost && r.from == start.File.Path && (term < r.usedIn || term > r.usedIn && !r.isRestart())
 }
