@@ -31,7 +31,7 @@ func (s *Service) notUploaded(have store.Job, want flink.Job) (faults []flink.Fa
 		}
 		faults = append(faults, flink.Fault{
 			Field: field + ".uri", Value: jar.URI,
-			Remedy: "neither the hub nor the job's state storage has this jar. To upload it, apply a manifest with " + field + ".file in place of uri and sha256",
+			Remedy: "the hub lacks this jar, and knows of no copy in the job's state storage. To upload it, apply a manifest with " + field + ".file in place of uri and sha256",
 		})
 	}
 	return faults
