@@ -159,7 +159,8 @@ func (s *Service) Gone(ctx context.Context, clusterUID, jobUID string, term int3
 }
 
 // Abandon drops the deleted jobs of a cluster that is removed in the same write: nobody is left to report them gone. The
-// audit record names the newest snapshot of each. The other jobs keep their last status.
+// audit record names the newest snapshot of each. A job whose name a later one waits for counts as deleted. The other jobs keep
+// their last status.
 func (s *Service) Abandon(t *store.Txn, clusterUID string) {
 	var dropped []string
 	for _, uid := range t.JobsOf(clusterUID) {
