@@ -93,6 +93,39 @@ func TestRollbackMoveAndFailoverNeedNoJarAtTheHub(t *testing.T) {
 	})
 }
 
+func TestARestoredHubRollsBackToAJarThatItsBackupLacks(t *testing.T) {
+	for name, isLost := range map[string]bool{"the state storage has it": false, "it is lost": true} {
+		t.Run(name, func(t *testing.T) {
+			withUploadedClicks(t, func(f *fences, _ jar) {
+				f.backup()
+				deploy := func(j jar) {
+					f.uploads(j)
+					f.applies(sized(f.fleet, "default/clicks", "north", j.asProgram, auto), cli.ExitOK)
+					f.runsJar(j, "north")
+				}
+				second, fourth := jarOf("second"), jarOf("fourth")
+				deploy(second)
+				f.restore()
+				deploy(jarOf("third"))
+				deploy(fourth)
+				if isLost {
+					f.storage.LoseJars()
+				}
+				f.shows("rollback clicks --to 2")
+				if !isLost {
+					f.runsJar(second, "north")
+					return
+				}
+				sleep(10 * time.Minute)
+				f.shows("why clicks", "apply the job's manifest again")
+				if last := f.lastStart("clicks").Launch; last.Spec.Jar.SHA256 != fourth.checksum() || f.member("north").Place.Working(last.Run.UID) != 1 {
+					f.t.Errorf("the last start was of generation %d, or its run has ended", last.Generation)
+				}
+			})
+		})
+	}
+}
+
 func TestAJobHasItsJarWithoutTheHub(t *testing.T) {
 	withUploadedClicks(t, func(f *fences, _ jar) {
 		uid := f.job("clicks").GetMetadata().GetUid()

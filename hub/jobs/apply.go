@@ -166,7 +166,7 @@ func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault
 func (s *Service) unsupplied(t *store.Txn, o outcome, c change, hasHome bool) []flink.Fault {
 	spec := c.want.Spec
 	faults := s.plainPasswords(o.have.Spec, spec)
-	if c.needsJars && len(c.faults) == 0 {
+	if c.needsJars && len(c.faults) == 0 && !s.mayHaveForgottenJars(t, o.have) {
 		faults = append(faults, s.notUploaded(o.have, c.want)...)
 	}
 	if !hasHome || o.home.UID == "" {

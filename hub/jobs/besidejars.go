@@ -23,6 +23,12 @@ func (s *Service) besideSnapshots(j store.Job) (directories []string) {
 	return directories
 }
 
+// mayHaveForgottenJars reports whether a write rolls a job back after a restore, which has lost what agents had said of their jars.
+// The job's cluster then looks for them in the state storage, and refuses the version if one is missing.
+func (s *Service) mayHaveForgottenJars(t *store.Txn, j store.Job) bool {
+	return t.RollsBackTo() > 0 && t.Loss().IsRecent(t.Now()) && len(s.besideSnapshots(j)) > 0
+}
+
 // LostJar is an uploaded jar that a job needs, that the hub no longer has, and that no state storage is known to have; empty: none.
 func (s *Service) LostJar(j store.Job) (uri string) {
 	row, _ := s.store.Status(j.UID)
