@@ -244,6 +244,10 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(884559553),
 		// A cluster without a fence is cut off with an open consent, and takes it after the failover has.
 		drawMix(884560228),
+		// A restored hub rolls back to a version whose jar was uploaded after the backup.
+		drawMix(884563104),
+		// Two jobs that the backup lacks start from snapshots of a third, and the cluster of one reaches the restored hub last.
+		drawMix(3367469365),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -146,6 +146,7 @@ func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 	}
 	j.Job, stopped = recovery.Rebuild(adoptSealed(t, order), j.Job)
 	adoptKeep(&j, order)
+	adoptPins(&j, order)
 	j.Planned, j.ReturnsTo = order.PlannedRestart(), order.ReturnsTo()
 	last := j.Move
 	abandonMoves(t, &j, a)

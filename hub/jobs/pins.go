@@ -13,6 +13,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/move"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -21,7 +22,7 @@ const unpinEvery = 10 * time.Second
 
 // pin protects the snapshots of other jobs that a job starts from, in the write that names them.
 func (s *Service) pin(t *store.Txn, j store.Job) error {
-	for _, path := range append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot) {
+	for _, path := range startingPoints(j) {
 		uid, name, ok := flink.PartOf(path)
 		if !ok || uid == j.UID {
 			continue
@@ -35,6 +36,11 @@ func (s *Service) pin(t *store.Txn, j store.Job) error {
 		}
 	}
 	return nil
+}
+
+// startingPoints are the snapshots that a job's spec and its requests name.
+func startingPoints(j store.Job) []string {
+	return append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot)
 }
 
 func (s *Service) savePins(t *store.Txn, owner store.Job, pins []store.Pin) error {
@@ -51,11 +57,17 @@ func (s *Service) savePins(t *store.Txn, owner store.Job, pins []store.Pin) erro
 type pinHolders interface {
 	Job(uid string) (store.Job, bool)
 	DeletedJob(uid string) (store.DeletedJob, bool)
+	NamingSnapshots() []store.Job
+	Clusters() []store.Cluster
+	Loss() recovery.Loss
 }
 
 // neededPins are the pins of a job whose snapshot the other job still names, would recover from, or would be undeleted with.
 func (s *Service) neededPins(holders pinHolders, owner store.Job) []store.Pin {
 	return slices.DeleteFunc(slices.Clone(owner.Pins), func(pin store.Pin) bool {
+		if pin.For == "" {
+			return !awaitsItsJob(holders, owner, pin, time.Now())
+		}
 		j, ok := holders.Job(pin.For)
 		if !ok {
 			deleted, _ := holders.DeletedJob(pin.For)
@@ -65,7 +77,7 @@ func (s *Service) neededPins(holders pinHolders, owner store.Job) []store.Pin {
 			return false
 		}
 		row, _ := s.store.Status(j.UID)
-		paths := append(history.NamedByJob(j.Job), j.Spec.StartFrom.Snapshot, row.LastWords().Snapshot.Path, row.Status.Restored.Intended)
+		paths := append(startingPoints(j), row.LastWords().Snapshot.Path, row.Status.Restored.Intended)
 		if old := row.Status.OldState(); old != nil {
 			paths = append(paths, old.Path)
 		}

@@ -2,13 +2,16 @@ package jobs_test
 
 import (
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -148,4 +151,42 @@ func TestAPruneReplacesTheOneBeforeAndOutlivesADryRun(t *testing.T) {
 	if _, o := w.order(t, j.UID); len(o.Requests) != 2 || o.Requests[0].Target != (flink.Prune{Keep: 3}).Target() {
 		t.Errorf("requests %+v", o.Requests)
 	}
+}
+
+func TestAnAdoptedPinEndsOnceNoClusterCanBringItsJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := twoClusters(t)
+		owner := w.apply(t, wanted("clicks"), jobs.Created)
+		isPinnedAfter := func(change func(*store.Txn)) bool {
+			t.Helper()
+			_, err := w.store.Write(t.Context(), store.Audit{Who: "admin/test", Verb: "set up"}, func(txn *store.Txn) error { change(txn); return nil })
+			if err := errors.Join(err, w.RestorePins(t.Context()), w.ReleasePins(t.Context())); err != nil {
+				t.Fatal(err)
+			}
+			j, _ := w.store.View().Job(owner.UID)
+			return len(j.Pins) > 0
+		}
+		confirms := func(isConfirmed bool) func(*store.Txn) {
+			return func(txn *store.Txn) {
+				c, _ := txn.Cluster("c5")
+				c.Recovery.Unconfirmed = !isConfirmed
+				txn.PutCluster(c)
+			}
+		}
+
+		if !isPinnedAfter(func(txn *store.Txn) {
+			txn.RecordLoss(recovery.Restored, nil)
+			owner.Pins = []store.Pin{{Name: "savepoints/t1-r1-0"}}
+			txn.PutJob(owner)
+		}) {
+			t.Error("it ends while a cluster that joined after the backup can still return")
+		}
+		time.Sleep(25 * time.Hour)
+		if !isPinnedAfter(confirms(false)) {
+			t.Error("it ends while a cluster has not confirmed its jobs")
+		}
+		if isPinnedAfter(confirms(true)) {
+			t.Error("it stays after all clusters have confirmed their jobs")
+		}
+	})
 }

@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -116,6 +117,8 @@ func pinnedBy(t *store.Txn, owner store.Job) map[string]string {
 		j, exists := t.Job(pin.For)
 		d, _ := t.DeletedJob(pin.For)
 		switch {
+		case pin.For == "":
+			by[pin.Name] = cmp.Or(by[pin.Name], "a job that the hub may have lost at its restore")
 		case exists && j.Tenant == owner.Tenant:
 			by[pin.Name] = "job " + j.Name
 		case !exists && !isPinned(owner, pin, d.Snapshot):
