@@ -248,6 +248,10 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(884563104),
 		// Two jobs that the backup lacks start from snapshots of a third, and the cluster of one reaches the restored hub last.
 		drawMix(3367469365),
+		// A run is killed just after a checkpoint, a stateless edit starts at once, and the job returns from it.
+		drawMix(3367470053),
+		// The restored hub asks about another job, whose cluster was removed.
+		drawMix(3367470137),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -50,14 +50,14 @@ func endRemains(p *pass, c *RunRecord) *Plan {
 
 // findNewest waits for the dead run's newest checkpoint, or says why it cannot be told.
 func findNewest(p *pass, c *RunRecord) *Plan {
-	if hasRunElsewhere := p.open().Arrival.IsOpen() && p.namesStart(); c.End.Listed || p.needsNoStateOf(c) || hasRunElsewhere {
+	if hasRunElsewhere := p.open().Arrival.IsOpen() && p.namesStart(); c.End.Listed || hasRunElsewhere {
 		return nil
 	}
 	n := p.seen.Newest
 	switch {
 	case n == nil, n.Run != c.Run, c.HA && p.now.Sub(c.End.GoneAt) < readAfter:
 		return p.wait(p.lossSituation(c), p.endState(), quick, findsNewest, c.Run, p.why(c))
-	case p.namesStart(): // the job's own state matters only if that restart fails
+	case p.namesStart(), p.fresh(): // the job's own state matters only if that start fails
 		return nil
 	case c.End.Remote:
 		return p.sayRemoteUnread(c)
@@ -285,7 +285,7 @@ func (p *facts) settled(c *RunRecord) bool {
 		return c.End.Listed
 	}
 	j := p.look(c).REST.Job
-	return (c.End.Listed || p.needsNoStateOf(c)) && j != nil && flink.JobTerminal(j.State)
+	return j != nil && flink.JobTerminal(j.State) && (c.End.Listed || p.needsNoStateOf(c) && !j.Unread)
 }
 
 // needsNoStateOf reports whether a stateless order leaves the state of a run behind. The job returns to that state if a restart that

@@ -11,7 +11,14 @@ import (
 func (p *ledger) prepare(r *RunRecord) {
 	naming := p.open().Naming()
 	r.Intents = p.intentsFor(r.Spec)
-	p.store(history.Record(p.stored(), history.Prepared{Term: r.Run.Term, Generation: r.Generation, Before: p.head(), At: p.now}), r)
+	prepared := history.Record(p.stored(), history.Prepared{Term: r.Run.Term, Generation: r.Generation, Before: p.head(), At: p.now})
+	if !naming.IsOpen() && p.leavesRunUnread() {
+		prepared = history.Record(prepared, history.Lost{})
+		if p.m.Stable != nil {
+			p.stableLeft(flink.Snapshot{}) // a return would take it for the job's state
+		}
+	}
+	p.store(prepared, r)
 	if !naming.IsOpen() {
 		return
 	}
@@ -19,6 +26,11 @@ func (p *ledger) prepare(r *RunRecord) {
 	if naming.IsRestart() && p.m.History.Head.Kind != flink.HeadMayBeOlder {
 		p.keepForReleased(r)
 	}
+}
+
+// leavesRunUnread reports whether a stateless version starts although the newest snapshot of the run before it is not known.
+func (p *facts) leavesRunUnread() bool {
+	return p.fresh() && p.m.Current.End != nil && p.m.Current.End.Gone && !p.m.Current.End.Listed
 }
 
 // hasStarted records that the current run has carried out its restart.
