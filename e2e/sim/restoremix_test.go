@@ -119,10 +119,11 @@ func (s *scenario) repeatLostFailover() {
 	}
 }
 
-// repeatLostCommands removes the clusters and sets the secrets that `recover` asks for, and returns what that says then.
+// repeatLostCommands removes the clusters, sets the secrets and accepts the other jobs that `recover` asks for, and returns what that
+// says then.
 func (s *scenario) repeatLostCommands() string {
 	out, _ := s.run("recover")
-	for _, first := range []string{"cluster remove ", setPassword} {
+	for _, first := range []string{"cluster remove ", setPassword, "recover accept another", "recover accept clone-"} {
 		for _, advice := range command.FindAllStringSubmatch(out, -1) {
 			if strings.HasPrefix(advice[1], first) {
 				s.obey(advice[1], out)
