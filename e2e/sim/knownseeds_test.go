@@ -252,6 +252,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3367470053),
 		// The restored hub asks about another job, whose cluster was removed.
 		drawMix(3367470137),
+		// A failover waits for a person to name a snapshot, and then for a consent.
+		drawMix(3367471171),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

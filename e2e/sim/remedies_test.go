@@ -153,7 +153,7 @@ const triesForTwoRefusals = 3
 func answersCause(remedy, why string) bool {
 	isGone := strings.Contains(strings.ToLower(why), "the snapshot to start from is not there")
 	findsAnother := strings.HasPrefix(remedy, "restart "+jobName+" --from")
-	if asksForSnapshot := likeliest.MatchString(why) && !isGone; asksForSnapshot && findsAnother {
+	if asksForSnapshot := (likeliest.MatchString(why) || lastSeen.MatchString(why)) && !isGone; asksForSnapshot && findsAnother {
 		return true
 	}
 	if likeliest.MatchString(why) {

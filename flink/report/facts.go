@@ -104,6 +104,7 @@ type Move struct {
 	Obstacle        string // why the target cannot run the job; it can quote the job
 
 	FromLacksAPIServer bool
+	NeedsSnapshot      bool // the job's own state is gone or not known, so no other spec lets the target start it
 
 	Refused flink.RefusedChange // for which the target of a failover did not start the job
 }

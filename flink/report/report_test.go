@@ -124,6 +124,10 @@ func TestWhatFollowsFromTheFacts(t *testing.T) {
 			"critical:MoveBlocked edit rollback-to restart restart-from-path restart-empty move cancel-move delete",
 			"The failover is blocked: cluster east is lost, and west cannot run the job yet",
 		},
+		"a failover without a known state": {
+			[]change{lost, moves(report.Move{Phase: "Preparing", Failover: true, TargetIsLive: true, Obstacle: "no snapshot", NeedsSnapshot: true})},
+			"critical:MoveBlocked restart-from-path restart-empty edit rollback-to restart move delete", "",
+		},
 		"failed over": {
 			[]change{func(f *report.Facts) {
 				f.Move = &report.Move{From: "west", Phase: "Moved", Failover: true, Since: f.Now}

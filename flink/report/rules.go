@@ -142,7 +142,13 @@ func waysToUnblock(f *Facts) []flink.Remedy {
 	for _, way := range f.Status.RefusedChange.Ways() {
 		ways = append(ways, flink.Remedy{Kind: flink.RemedyAllowChange, Change: way})
 	}
-	ways = append(ways, flink.Remedies(flink.RemedyRestart, flink.RemedyRestartFromPath, flink.RemedyRestartEmpty, flink.RemedyMove)...)
+	ways = append(ways, flink.Remedy{Kind: flink.RemedyRestart})
+	if otherStates := flink.Remedies(flink.RemedyRestartFromPath, flink.RemedyRestartEmpty); f.Move.NeedsSnapshot {
+		ways = append(otherStates, ways...)
+	} else {
+		ways = append(ways, otherStates...)
+	}
+	ways = append(ways, flink.Remedy{Kind: flink.RemedyMove})
 	if f.Move.Cancelable {
 		ways = append(ways, flink.Remedy{Kind: flink.RemedyCancelMove})
 	}
