@@ -254,6 +254,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3367470137),
 		// A failover waits for a person to name a snapshot, and then for a consent.
 		drawMix(3367471171),
+		// A cluster is cut off as it stops the job for a restart. That run saves and is killed, and the next one has saved nothing.
+		drawMix(3367473037),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

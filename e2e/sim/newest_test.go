@@ -188,6 +188,27 @@ func TestAFailoverAsksWhetherAChoiceStillStands(t *testing.T) {
 	})
 }
 
+func TestAFailoverKnowsThatARestartIsOverIfItsAgentHadItAndALaterRunHasSaved(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.mayRunTwice()
+		uid := f.start("j", "north", manual)
+		f.run("restart j --empty")
+		f.until("the report of the restart", func() bool { return f.job("j").GetStatus().GetSituation() != "InSync" })
+		sleep(200 * time.Millisecond)
+		f.link("north").Cut()
+		sleep(3 * time.Minute)
+		f.diesAtNextStart("j", "north", func() { f.member("north").Place.Kill(uid) })
+		newest := f.lastStart("j").File.Path
+		f.shows("why j", "restart without state", "is still open")
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
+		f.rest()
+		f.runsIn("j", "south")
+		if from := f.lastStart("j").File.Path; from != newest {
+			f.t.Errorf("it starts from %q, want %q", from, newest)
+		}
+	})
+}
+
 func TestAFailoverAsksIfTheStorageWasChanging(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.start("j", "north", manual)

@@ -85,11 +85,12 @@ func (d *draft) wish() Wish {
 		return Wish{}
 	}
 	isStarting := st.Run > 0 && !st.Restored.Proven && flink.SamePath(cmp.Or(st.Restored.Intended, flink.FromNothing), i.From)
-	hasBegun := isStarting && st.RecordedRestart >= i.ID.Restart
-	if hasBegun {
+	hasRestartCount := st.RecordedRestart >= i.ID.Restart
+	if isStarting && hasRestartCount {
 		st.Run--
 	}
-	return Wish{From: i.From, Restart: i.ID.Restart, AfterRun: st.Run, HasBegun: hasBegun}
+	isRecorded := hasRestartCount && st.RecordedGeneration >= i.ID.Generation
+	return Wish{From: i.From, Restart: i.ID.Restart, AfterRun: st.Run, IsRecorded: isRecorded}
 }
 
 func (d *draft) close(i flink.Intent, outcome flink.IntentOutcome) {

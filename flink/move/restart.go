@@ -11,7 +11,7 @@ import (
 type Wish struct {
 	From              string // or flink.FromNothing
 	Restart, AfterRun int32
-	HasBegun          bool `json:",omitzero"` // the run after AfterRun was reported to start from it
+	IsRecorded        bool `json:",omitzero"` // its agent had it, so each later run has carried it out or has followed its end
 }
 
 // IsFenced reports whether a status says that a marker has ended the job's term. That is for good: the job needs a new term.

@@ -168,7 +168,7 @@ func (f *failover) newestState(facts Facts) found {
 	}
 	state := onlyOne(byTerm[watched])
 	kept, isKept := f.keptBesideStatelessRun(facts, state)
-	hasSavedSinceWish := f.Wish.HasBegun && watched == f.Term && state.place.run > f.Wish.AfterRun
+	hasSavedSinceWish := f.Wish.IsRecorded && watched == f.Term && state.place.run > f.Wish.AfterRun
 	switch savedNothing := state.place.run < sign.Run; {
 	case f.mayHaveBeenUndeleted(sign):
 		return f.doubtOfUndelete()
