@@ -100,6 +100,7 @@ type Move struct {
 	Undecided       bool // it is not certain yet in which cluster the job stays
 	Cancelable      bool
 	TargetIsLive    bool
+	TargetIsRemoved bool
 	TargetHasJob    bool
 	Obstacle        string // why the target cannot run the job; it can quote the job
 

@@ -128,6 +128,10 @@ func TestWhatFollowsFromTheFacts(t *testing.T) {
 			[]change{lost, moves(report.Move{Phase: "Preparing", Failover: true, TargetIsLive: true, Obstacle: "no snapshot", NeedsSnapshot: true})},
 			"critical:MoveBlocked restart-from-path restart-empty edit rollback-to restart move delete", "",
 		},
+		"a failover to a removed cluster": {
+			[]change{lost, moves(report.Move{Phase: "Preparing", Failover: true, TargetIsRemoved: true, Obstacle: "no room"})},
+			"critical:MoveBlocked move", "The failover is blocked: cluster east is lost, and west was removed",
+		},
 		"failed over": {
 			[]change{func(f *report.Facts) {
 				f.Move = &report.Move{From: "west", Phase: "Moved", Failover: true, Since: f.Now}

@@ -112,12 +112,14 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 	}
 	found := finding{says: fmt.Sprintf("The failover is blocked: %s, and %s", failoverCause(m), m.To), final: true}
 	switch {
+	case m.TargetIsRemoved:
+		found.says += " was removed"
 	case m.TargetIsLive:
 		found.says += " cannot run the job yet"
 	default:
 		found.says += " is not connected"
 	}
-	if m.Obstacle != "" {
+	if m.Obstacle != "" && !m.TargetIsRemoved {
 		found.quote.Text, found.detail = m.Obstacle, sentences(found.says+": "+m.Obstacle, asksAgain)
 		found.says = sentences(found.says, asksAgain)
 	}
@@ -126,6 +128,8 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 		found.reason = Disconnected
 	case m.TargetHasJob && f.Cluster.Freshness == Stale:
 		found.reason, found.remedies = Disconnected, flink.Remedies(flink.RemedyFailOver)
+	case m.TargetIsRemoved:
+		found.reason, found.since, found.remedies = MoveBlocked, m.Since, flink.Remedies(flink.RemedyMove)
 	case !m.TargetIsLive:
 		found.reason, found.since, found.remedies = MoveBlocked, m.Since, append(f.sealAgain(), flink.Remedy{Kind: flink.RemedyMove})
 	default:

@@ -170,6 +170,7 @@ func (s *service) factsOfMove(view *store.View, job store.Job, holder store.Clus
 		TargetIsLive: Freshness(to, s.cfg.Session(m.To), now) == Live, TargetHasJob: holder.UID == m.To,
 		Obstacle: flink.WithoutAdvice(cmp.Or(m.Why, m.UnusableWhy)), Refused: m.Refused,
 		FromLacksAPIServer: m.IsFailover() && !s.cfg.Session(m.From).NoAPIServerSince.IsZero(),
+		TargetIsRemoved:    to.State == store.ClusterRemoved,
 		NeedsSnapshot:      m.Missing && m.Chosen == "" && m.LastStartFailed(),
 	}
 }
