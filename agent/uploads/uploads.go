@@ -130,7 +130,7 @@ func (t *trip) bring(ctx context.Context, i int) error {
 			}
 			continue
 		case err == nil:
-			err = errors.New("the hub no longer has it. To upload it, apply the job's manifest again")
+			err = errors.New("the hub no longer has it. To upload it, apply the job's manifest again. If this version was rolled back, then restart the job")
 		}
 		missing := fmt.Errorf("%s %s: %w", jar.URI, failure.UploadMissing, err)
 		if time.Now().After(end) {

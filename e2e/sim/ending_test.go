@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -87,11 +88,13 @@ func (s *scenario) comesToRun() (runs bool) {
 	return runs
 }
 
+var targetCannotRun = regexp.MustCompile(`cannot run the job yet|The failover is blocked: [^.]*, and \w+ was removed`)
+
 // stuck reports whether the status says that waiting does not help.
 func (s *scenario) stuck() bool {
 	st := s.job.GetStatus()
 	triesAgain := strings.Contains(st.GetMessage(), "The agent tries again at") && !s.needsPerson()
-	return s.current() && st.GetState() == string(flink.Failed) && !triesAgain || strings.Contains(st.GetMessage(), "cannot run the job yet")
+	return s.current() && st.GetState() == string(flink.Failed) && !triesAgain || targetCannotRun.MatchString(st.GetMessage())
 }
 
 func (s *scenario) isLost() bool {
@@ -112,6 +115,7 @@ func (s *scenario) recovers() bool {
 		s.wait(5 * time.Second)
 		runs = s.comesToRun()
 	}
+	s.repeatLostUpload()
 	if spec, _ := s.running(); s.goodIndex(spec) < 0 {
 		s.breaks(lastGoodRuns, "%s runs instead of %s", version(spec), version(s.good[0]))
 	}

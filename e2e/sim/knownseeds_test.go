@@ -256,6 +256,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3367471171),
 		// A cluster is cut off as it stops the job for a restart. That run saves and is killed, and the next one has saved nothing.
 		drawMix(3367473037),
+		// The backup has a failover whose cluster is removed again, and an edit whose jar no run has saved.
+		drawMix(3367474445),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -52,6 +52,7 @@ func (s *scenario) restore(file string) {
 	}
 	s.log("! the hub is restored")
 	s.must(s.world.RestoreHub(s.t.Context(), file))
+	s.wasRestored = true
 	s.isRecovering = true
 	s.hasLostOutcome = s.backupHasOpenRestart && (failsOver || hasLostCluster)
 	for _, i := range s.rand.Perm(len(clusterNames)) {
@@ -117,6 +118,17 @@ func (s *scenario) repeatLostFailover() {
 		why, _ := s.run("why clicks")
 		s.obey("restart clicks", why)
 	}
+}
+
+// repeatLostUpload does what the status says if the job has returned from a version whose jar no run had saved. The manual lists such
+// jars among what a restore loses.
+func (s *scenario) repeatLostUpload() {
+	if !s.wasRestored || !strings.Contains(s.job.GetStatus().GetMessage(), "apply the job's manifest again") {
+		return
+	}
+	s.edit(func(*flink.Spec) {})
+	s.run("restart clicks")
+	s.until(func() bool { spec, runs := s.running(); return runs && version(spec) == version(s.spec()) })
 }
 
 // repeatLostCommands removes the clusters, sets the secrets and accepts the other jobs that `recover` asks for, and returns what that

@@ -54,6 +54,7 @@ type scenario struct {
 	hubStartedAt time.Time // an agent needs up to 90 s to connect again
 	isRecovering bool      // the hub was restored, and the user has yet to do what `recover` asks for
 
+	wasRestored          bool
 	backupHasOpenRestart bool
 	hasLostOutcome       bool // the hub has that backup, and no agent can tell what came of the restart
 
