@@ -128,8 +128,6 @@ func failoverIsBlocked(f *Facts, _ *flink.Explanation) (finding, bool) {
 		found.reason = Disconnected
 	case m.TargetHasJob && f.Cluster.Freshness == Stale:
 		found.reason, found.remedies = Disconnected, flink.Remedies(flink.RemedyFailOver)
-	case m.TargetIsRemoved:
-		found.reason, found.since, found.remedies = MoveBlocked, m.Since, flink.Remedies(flink.RemedyMove)
 	case !m.TargetIsLive:
 		found.reason, found.since, found.remedies = MoveBlocked, m.Since, append(f.sealAgain(), flink.Remedy{Kind: flink.RemedyMove})
 	default:

@@ -102,7 +102,7 @@ func closedSecret(view *store.View, job store.Job, next store.Cluster) string {
 	if successor, ok := view.Successor(next, job.Tenant); ok {
 		next = successor
 	}
-	if next.SealingKey.ID == "" {
+	if next.SealingKey.ID == "" || next.State == store.ClusterRemoved { // nothing is sealed for it
 		return ""
 	}
 
