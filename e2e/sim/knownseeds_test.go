@@ -258,6 +258,10 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3367473037),
 		// The backup has a failover whose cluster is removed again, and an edit whose jar no run has saved.
 		drawMix(3367474445),
+		// The target of a failover is removed, and its successor lacks a secret.
+		drawMix(3367477744),
+		// A restart without state is refused for its image, another image comes, and the run is killed.
+		drawMix(3367477771),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

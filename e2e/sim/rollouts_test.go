@@ -119,6 +119,20 @@ func TestARestartThatFailsReturnsToTheOldImageAfterARefusedEdit(t *testing.T) {
 	})
 }
 
+func TestANewImageDoesNotReviveARestartThatHasEnded(t *testing.T) {
+	withOldJobs(t, "clicks", func(f *fences) {
+		f.applies(sized(f.fleet, "default/clicks", "north", settlesAsByDefault, func(s *flink.Spec) { s.Switch = flink.SwitchCold }), cli.ExitOK)
+		f.rest()
+		f.offer(sim.ImageThatThrows)
+		f.shows("restart clicks --empty")
+		f.rest()
+		f.offer("flink:new")
+		f.have("flink:old", "clicks")
+		f.member("north").Place.KillAll()
+		f.have("flink:old", "clicks")
+	})
+}
+
 func TestAJobThatFailsOnAWithdrawnImageIsToldToRestart(t *testing.T) {
 	withOldJobs(t, "", func(f *fences) {
 		f.offer(sim.ImageThatCrashes)

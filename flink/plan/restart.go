@@ -97,5 +97,6 @@ func (p *ledger) endRestart(outcome flink.IntentOutcome) flink.IntentID {
 func (p *ledger) skipEndedRestarts(c *RunRecord) {
 	for !p.refused() && c.Restart < p.order.Restart && history.IsCalledOff(p.m.History, c.Restart+1) {
 		c.Restart++
+		p.order.Spec.Base = p.baseOfOrder() // only a restart would have taken a new image
 	}
 }
