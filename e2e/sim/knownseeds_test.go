@@ -262,6 +262,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3367477744),
 		// A restart without state is refused for its image, another image comes, and the run is killed.
 		drawMix(3367477771),
+		// The backup has spec.allowNonRestoredState, which was removed since, and the cluster is lost too.
+		drawMix(3367482062),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

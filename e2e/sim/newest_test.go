@@ -379,6 +379,30 @@ func TestTwoRestoresOfOneBackupUseNoTermTwice(t *testing.T) {
 	})
 }
 
+func TestAFailoverDropsNoStateByASpecThatOnlyTheBackupHas(t *testing.T) {
+	withFences(t, func(f *fences) {
+		dropsState := func(s *flink.Spec) { s.Jar.EntryClass, s.AllowNonRestoredState = sim.DropsState, true }
+		f.start("j", "north", manual, dropsState)
+		f.backup()
+		f.start("j", "north", manual)
+		f.rest()
+		f.powerOff("north")
+		f.restore()
+		f.run("recover skip north")
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
+		f.rest()
+		f.shows("why j", "allowNonRestoredState")
+		f.shows("audit", "without spec.allowNonRestoredState")
+
+		f.applies(sized(f.fleet, "default/j", "south", auto, manual), cli.ExitOK)
+		f.rest()
+		f.runsIn("j", "south")
+		if from := f.lastStart("j").File; from.Operators != 1 {
+			f.t.Errorf("it starts from %q, with the state of %d operators", from.Path, from.Operators)
+		}
+	})
+}
+
 func TestAFailoverWaitsIfTheNewestCheckpointIsGone(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.mayRunTwice()

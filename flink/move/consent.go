@@ -42,3 +42,21 @@ func (f *failover) endConsentOfLostHistory(d *draft) {
 	}
 	d.close(d.open().Consent, flink.IntentNotKnown)
 }
+
+// endPermissionOfLostHistory takes spec.allowNonRestoredState from a job that arrives after the hub and its cluster were both lost.
+// The user may have removed it since the backup, and the job may have state again that it would drop. An edit that has come with the
+// failover is the user's word of today.
+func (f *failover) endPermissionOfLostHistory(d *draft) {
+	if !f.LostTerms || f.Spec != nil {
+		return
+	}
+	strict := func(s flink.Spec) flink.Spec {
+		s.AllowNonRestoredState = false
+		return s
+	}
+	if d.job.Spec.AllowNonRestoredState {
+		d.writes.Note = "without spec.allowNonRestoredState, which the hub may know only from its backup"
+	}
+	d.job.Spec = strict(d.job.Spec)
+	d.job.Fallback = d.job.Fallback.WithSpecs(strict)
+}

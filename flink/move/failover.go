@@ -270,6 +270,7 @@ func (f *failover) carryOut(d *draft) {
 			d.endConsentOpenSince(f.Began)
 		}
 		f.endConsentOfLostHistory(d)
+		f.endPermissionOfLostHistory(d)
 		how := f.settleArrival(d.facts(f.stored()))
 		if arrival := d.pendingArrival(); arrival.Kind == flink.IntentStateNotKnown {
 			f.Doubted = cmp.Or(f.Doubted, arrival.From)

@@ -127,7 +127,8 @@ func (p *facts) replacing(c *RunRecord) Situation {
 func (p *facts) outdatedNext(n *RunRecord) bool {
 	v := p.wanted()
 	isOtherVersion := n.startedAs() != v.Wanted || !flink.SameRun(n.Spec, v.Spec)
-	return n.Run.Term != p.order.Term || isOtherVersion || n.Intents != p.intentsFor(n.Spec)
+	mayDropMore := n.Spec.AllowNonRestoredState && !v.Spec.AllowNonRestoredState
+	return n.Run.Term != p.order.Term || isOtherVersion || mayDropMore || n.Intents != p.intentsFor(n.Spec)
 }
 
 // coldSwitch stops the current run first; its successor is warmed after its end.
