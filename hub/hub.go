@@ -209,7 +209,7 @@ func (h *Hub) wire(deps Deps) error {
 	all := fleet.New(fleet.Config{
 		Store: h.store, Jobs: desired, Watches: desired, TryEvery: h.cfg.CheckHomes, Logger: h.log,
 		Live: func(clusterUID string) fleet.Live {
-			l := h.sessions.Brief(clusterUID)
+			l := h.live(clusterUID)
 
 			return fleet.Live{
 				Up: l.Up, LastSeen: l.LastSeen, Total: l.MemoryTotal, Used: l.MemoryUsed, Largest: l.Largest,
