@@ -128,7 +128,8 @@ func (p *facts) outdatedNext(n *RunRecord) bool {
 	v := p.wanted()
 	isOtherVersion := n.startedAs() != v.Wanted || !flink.SameRun(n.Spec, v.Spec)
 	mayDropMore := n.Spec.AllowNonRestoredState && !v.Spec.AllowNonRestoredState
-	return n.Run.Term != p.order.Term || isOtherVersion || mayDropMore || n.Intents != p.intentsFor(n.Spec)
+	isForOtherOrder := n.Run.Term != p.order.Term || n.Intents != p.intentsFor(n.Spec)
+	return isForOtherOrder || isOtherVersion || mayDropMore
 }
 
 // coldSwitch stops the current run first; its successor is warmed after its end.

@@ -285,7 +285,8 @@ func (p *facts) settled(c *RunRecord) bool {
 		return c.End.Listed
 	}
 	j := p.look(c).REST.Job
-	return j != nil && flink.JobTerminal(j.State) && (c.End.Listed || p.needsNoStateOf(c) && !j.Unread)
+	isTerminal := j != nil && flink.JobTerminal(j.State)
+	return isTerminal && (c.End.Listed || p.needsNoStateOf(c) && !j.Unread)
 }
 
 // needsNoStateOf reports whether a stateless order leaves the state of a run behind. The job returns to that state if a restart that

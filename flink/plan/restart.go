@@ -30,8 +30,10 @@ func (p *ledger) prepare(r *RunRecord) {
 
 // leavesRunUnread reports whether a stateless version starts although the newest snapshot of the run before it is not known.
 func (p *facts) leavesRunUnread() bool {
-	return p.fresh() && p.m.Current.End != nil && p.m.Current.End.Gone && !p.m.Current.End.Listed
+	return p.fresh() && diedUnlisted(p.m.Current)
 }
+
+func diedUnlisted(r *RunRecord) bool { return r.End != nil && r.End.Gone && !r.End.Listed }
 
 // hasStarted records that the current run has carried out its restart.
 func (p *ledger) hasStarted() {
