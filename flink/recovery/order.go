@@ -42,6 +42,7 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 	}
 	maps.DeleteFunc(j.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, "waterwheel.dev/") })
 	j.Fallback.Resume = j.Fallback.Running != nil && !j.Fallback.IsRefused()
+	j.Fallback.Good = cmp.Or(j.Fallback.Good, ownSettledVersion(o))
 
 	// An order's spec says neither where the job may run, nor its priority. Not all say who fails it over.
 	j.Spec.Priority, j.Spec.Failover = have.Spec.Priority, have.Spec.Failover
@@ -59,4 +60,22 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 		j.Spec.State = flink.StateRunning
 	}
 	return j, stopped
+}
+
+// ownSettledVersion is the last good version of an order that has none to return to; nil: no version has settled. An order leaves
+// that version out if it runs as the order's own spec does.
+func ownSettledVersion(o flink.Order) *flink.Version {
+	if o.History == nil {
+		return nil
+	}
+	var last int32
+	for _, v := range o.History.Versions {
+		if v.Kind == flink.VersionSettled {
+			last = max(last, v.Generation)
+		}
+	}
+	if last == 0 {
+		return nil
+	}
+	return &flink.Version{Generation: last, Spec: o.Spec, Overrides: o.Overrides}
 }
