@@ -32,6 +32,22 @@ type OldState struct {
 	Version string // of Flink
 	Path    string
 	At      time.Time // when the job was given to the later one
+	Later   LaterRun  `json:",omitzero"` // zero: the job has left no cluster with a run of a later Flink
+}
+
+// LaterRun is the run of a later Flink with which a job left a cluster. The next cluster has no record of it.
+type LaterRun struct {
+	Version   string
+	Term, Run int32
+}
+
+// LaterFlinkThatWrote is the version of the later Flink if its run wrote a snapshot; otherwise empty.
+func (s *OldState) LaterFlinkThatWrote(snapshot string) string {
+	_, part, _ := PartOf(snapshot)
+	if writer := (Stored{Name: part}).Writer(""); s != nil && writer.Term == s.Later.Term && writer.Run == s.Later.Run {
+		return s.Later.Version
+	}
+	return ""
 }
 
 // Condition tells users of a job how to return to the snapshot. Released hubs read the message up to "To return to it", so

@@ -378,6 +378,41 @@ func TestAJobThatArrivesWithStateOfANewerFlinkHasAWayOut(t *testing.T) {
 	}).check(t)
 }
 
+func TestAJobThatIsRolledBackToFlink1AfterAMoveIsToldWhichFlinkWroteItsState(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) { spec.FlinkVersion = "1.20" }, func(s *scenario) {
+		s.edit(func(spec *flink.Spec) { spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true })
+		s.wait(15 * time.Second)
+		s.setState(flink.StateSuspended)
+		s.wait(5 * time.Second)
+		s.moveTo("south")
+		s.moveTo("west")
+		s.run("rollback clicks")
+		s.setState(flink.StateRunning)
+		s.wait(10 * time.Second)
+		s.says("Flink 1.20 cannot read the state of Flink 2.3")
+		if about, _ := s.run("describe job clicks"); !strings.Contains(about, "The last snapshot of Flink 1.20 is") {
+			s.t.Errorf("describe has lost the way back to Flink 1.20: %s", about)
+		}
+	}).check(t)
+}
+
+func TestARestoredHubReturnsAJobThatHasMovedSuspendedToItsLastGoodVersion(t *testing.T) {
+	t.Parallel()
+	play(t, nil, func(s *scenario) {
+		backup := s.backUp()
+		s.deploy(sim.Works)
+		s.wait(2 * time.Minute)
+		s.setState(flink.StateSuspended)
+		s.wait(5 * time.Second)
+		s.moveTo("south")
+		s.restore(backup)
+		s.deploy(sim.Crashes)
+		s.setState(flink.StateRunning)
+		s.wait(5 * time.Minute)
+	}).check(t)
+}
+
 func (s *scenario) says(want string) {
 	if why, _ := s.run("why clicks"); !strings.Contains(why, want) {
 		s.t.Errorf("why says %q, want %q in it", why, want)

@@ -264,6 +264,10 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3367477771),
 		// The backup has spec.allowNonRestoredState, which was removed since, and the cluster is lost too.
 		drawMix(3367482062),
+		// The job fails over with state of Flink 2, and is rolled back to Flink 1.
+		drawMix(3323786563),
+		// The last good version is the spec of a suspended job that has moved since the backup, which has an earlier one.
+		drawMix(3323786754),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -52,14 +52,19 @@ func (h *handover) takeReports(d *draft) {
 // snapshot that it leaves with: its next run may be the upgrade.
 func (h *handover) noteOldState(d *draft) {
 	j, heard := &d.job, d.said(h.From, h.Term).Status
+	ran, _ := d.history(j.Job)(heard.ObservedGeneration)
 	if old := heard.OldState(); old != nil {
+		if heard.Run > 0 && flink.Newer(ran.FlinkVersion, old.Version) {
+			old.Later = flink.LaterRun{Version: ran.FlinkVersion, Term: h.Term, Run: heard.Run}
+		} else if j.OldState != nil && j.OldState.Path == old.Path {
+			old.Later = j.OldState.Later
+		}
 		j.OldState = old
 		return
 	}
 	if heard.Run == 0 {
 		return
 	}
-	ran, _ := d.history(j.Job)(heard.ObservedGeneration)
 	upgradable := slices.ContainsFunc(flink.FlinkVersions(), func(v string) bool { return flink.Newer(v, ran.FlinkVersion) })
 	keptByAgent := func(s flink.Stored) bool {
 		return s.InUse && sameSnapshot(s.Path, j.OldState.Path)

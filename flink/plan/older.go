@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"cmp"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/internal/explain"
 )
@@ -64,5 +66,6 @@ func (p *facts) setBack(c *RunRecord) flink.Explanation {
 	if c.Phase == PhaseProven {
 		return flink.Explanation{}
 	}
-	return explain.OfOtherFlink(c.Spec.FlinkVersion, c.Reads, c.Intended)
+	writer := cmp.Or(c.Reads, p.order.OldState().LaterFlinkThatWrote(c.Intended))
+	return explain.OfOtherFlink(c.Spec.FlinkVersion, writer, c.Intended)
 }

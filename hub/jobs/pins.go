@@ -169,7 +169,8 @@ func (s *Service) annotatePins(t *store.Txn, o *flink.Order) error {
 		fallsBackToNewer := j.Fallback.Good != nil && flink.Newer(j.Fallback.Good.Spec.FlinkVersion, from)
 		return fallsBackToNewer || flink.Newer(o.Spec.FlinkVersion, from) || flink.Newer(j.RunningSpec().FlinkVersion, from)
 	}
-	if old := j.OldState; old != nil && upgraded(old.Version) {
+	hasStateOfLaterFlink := j.OldState.LaterFlinkThatWrote(j.History.Head.Snapshot) != ""
+	if old := j.OldState; old != nil && (upgraded(old.Version) || hasStateOfLaterFlink) {
 		text, err := json.Marshal(old)
 		if err != nil {
 			return fmt.Errorf("encode the last snapshot of Flink %s: %w", old.Version, err)
