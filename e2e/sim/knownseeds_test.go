@@ -268,6 +268,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323786563),
 		// The last good version is the spec of a suspended job that has moved since the backup, which has an earlier one.
 		drawMix(3323786754),
+		// A suspended job fails over with a restart from a missing snapshot, and is resumed.
+		drawMix(3323789231),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -90,7 +90,8 @@ func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
 	}
 	named := history.LastNamed(j)
 	m, replaceable := foundBy(earlier, cmp.Or(st.Snapshot.Path, named))
-	namedOther := named != "" && !sameSnapshot(named, m.Snapshot)
+	asked := cmp.Or(history.OpenIn(j.History).Restart.From, named) // a restart can stay open beside the state that the job came with
+	namedOther := asked != "" && !sameSnapshot(asked, m.Snapshot)
 	untried := !namedOther && m.Unusable != m.Snapshot && !refusesRestart(j.History, st)
 	return Move{
 		Kind: Rescue, From: m.From, Term: m.Term, EarlierTerm: m.EarlierTerm, By: m.By, Below: m.Below, StopsAt: st.AsOf,
