@@ -267,7 +267,7 @@ func TestKnownSeeds(t *testing.T) {
 		// The job fails over with state of Flink 2, and is rolled back to Flink 1.
 		drawMix(3323786563),
 		// The last good version is the spec of a suspended job that has moved since the backup, which has an earlier one.
-		drawMix(3323786754),
+		drawMix(3323786754), drawMix(3323790495),
 		// A suspended job fails over with a restart from a missing snapshot, and is resumed.
 		drawMix(3323789231),
 	} {
