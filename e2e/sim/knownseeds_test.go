@@ -270,6 +270,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323786754), drawMix(3323790495),
 		// A suspended job fails over with a restart from a missing snapshot, and is resumed.
 		drawMix(3323789231),
+		// The backup has a failover that starts the job, which fails again and again beside a refused edit.
+		drawMix(3323792610),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -27,7 +27,9 @@ func (h *handover) hasArrived(f Facts) bool {
 	if f.Suspended {
 		return t.Term == h.Arrival && t.State == flink.Suspended && t.Situation != string(plan.Standby)
 	}
-	hasRun := t.State == flink.Running || t.State == flink.Finished || t.Situation == string(plan.Unstable)
+	// A refused edit takes the place of Unstable in the status of tasks that run again after a failure.
+	runsAgain := t.Situation == string(plan.Unstable) || t.State == flink.Failing && t.Situation == string(plan.PreflightRefused)
+	hasRun := t.State == flink.Running || t.State == flink.Finished || runsAgain
 	return t.Term == h.Arrival && hasRun && t.Restored.Proven
 }
 
