@@ -175,7 +175,8 @@ func (s *scenario) readAnswer(args []string, asked []*request, out string, code 
 func (s *scenario) forget(match func(*request) bool) {
 	s.oracle.with(func() {
 		for _, r := range s.oracle.requests {
-			if match(r) && r.hasActed() && !r.lostNothing {
+			allowsSameRun := func(taken *request) bool { return !match(taken) && taken.setsTheSameFor(r) }
+			if match(r) && r.hasActed() && !r.lostNothing && !slices.ContainsFunc(s.oracle.requests, allowsSameRun) {
 				s.oracle.breaks(countsOnce, "%s: the command has not said so", r.allows)
 			}
 		}

@@ -272,6 +272,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323789231),
 		// The backup has a failover that starts the job, which fails again and again beside a refused edit.
 		drawMix(3323792610),
+		// A stateless version starts at the very time at which the hub refuses the next one.
+		drawMix(3323806875),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -61,6 +61,12 @@ func (r *request) isOpen() bool    { return !r.isUsed && r.end == nil }
 func (r *request) hasActed() bool  { return r.isUsed || !r.startedBy.IsZero() }
 func (r *request) isRestart() bool { return r.setting == nil && r.allows != changedState }
 
+// setsTheSameFor reports whether two manifests allow the loss that one run has taken.
+func (r *request) setsTheSameFor(other *request) bool {
+	areSettings := r.setting != nil && other.setting != nil
+	return areSettings && r.allows == other.allows && r.startedBy == other.startedBy
+}
+
 // isUnderWay reports whether a run has started by an open request, and has saved nothing yet.
 func (r *request) isUnderWay() bool { return r.isOpen() && r.hasActed() }
 
