@@ -274,6 +274,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323792610),
 		// A stateless version starts at the very time at which the hub refuses the next one.
 		drawMix(3323806875),
+		// The lost cluster begins a restart behind the marker and saves nothing. A plain restart has overtaken it.
+		drawMix(3323811829),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

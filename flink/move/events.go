@@ -80,6 +80,7 @@ func (d *draft) facts(m Move) Facts {
 		Head:                j.History.Head,
 		OrderedStateless:    mayHaveStartedEmpty && d.hasOrderedStatelessSince(source.Status.ObservedGeneration),
 		CalledOff:           calledOff(j.History),
+		endedOrigin:         endedByPerson(j.History, sign.Origin),
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),
 	}

@@ -226,3 +226,12 @@ func calledOff(h flink.History) string {
 	}
 	return ""
 }
+
+// endedByPerson is a snapshot if the last start that named it was withdrawn or overtaken; otherwise empty.
+func endedByPerson(h flink.History, snapshot string) string {
+	i := history.Last(h, func(i flink.Intent) bool { return !i.IsConsent() && sameSnapshot(i.From, snapshot) })
+	if i.IsRestart() && (i.Outcome == flink.IntentOvertaken || i.Outcome == flink.IntentWithdrawn) {
+		return i.From
+	}
+	return ""
+}

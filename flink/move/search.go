@@ -39,6 +39,7 @@ type found struct {
 	doubt string // why it may not be the newest
 	// isUnlisted is set if the newest may be in a directory that the list does not show, so that no candidate is likely.
 	isUnlisted bool
+	isOrigin   bool // the last run started from it, and has saved nothing
 }
 
 // place orders the states of a job.
@@ -71,7 +72,7 @@ func (f *failover) chooseState(facts Facts) {
 		return
 	}
 	state := found{path: f.Snapshot, at: f.SnapshotAt}
-	if f.wishStands(have, sign) && !f.LostTerms { // a restored hub may have lost its refusal
+	if (f.wishStands(have, sign) || f.wishWasOnlyTried(facts)) && !f.LostTerms { // a restored hub may have lost its refusal
 		f.Chosen = f.Wish.From
 	}
 	if f.choiceWasCarriedOut(have) {
@@ -148,6 +149,15 @@ func (f *failover) wishStands(have flink.Inventory, sign flink.LifeSign) bool {
 	return f.Wish.From != "" && f.Chosen == "" && sign.Run < nextRun.run
 }
 
+// wishWasOnlyTried reports whether a person has named a snapshot, and the run that began with it has saved nothing.
+func (f *failover) wishWasOnlyTried(facts Facts) bool {
+	if f.Wish.From == "" || f.Chosen != "" {
+		return false
+	}
+	state := f.newestState(facts)
+	return state.isOrigin && state.doubt == "" && sameSnapshot(state.path, f.Wish.From)
+}
+
 // choiceWasCarriedOut reports whether the job has saved since it got a person's choice. A second start from it would lose that state.
 func (f *failover) choiceWasCarriedOut(have flink.Inventory) bool {
 	savedTerms := slices.Collect(maps.Keys(retain.Newest(have.Stored)))
@@ -169,6 +179,8 @@ func (f *failover) newestState(facts Facts) found {
 	state := onlyOne(byTerm[watched])
 	kept, isKept := f.keptBesideStatelessRun(facts, state)
 	hasSavedSinceWish := f.Wish.IsRecorded && watched == f.Term && state.place.run > f.Wish.AfterRun
+	triedChoice := f.Chosen != "" && sameSnapshot(sign.Origin, f.Chosen)
+	triedEndedRestart := f.startedInVain(sign, facts.endedOrigin) && !isKept && !sameSnapshot(sign.Origin, state.path)
 	switch savedNothing := state.place.run < sign.Run; {
 	case f.mayHaveBeenUndeleted(sign):
 		return f.doubtOfUndelete()
@@ -180,14 +192,15 @@ func (f *failover) newestState(facts Facts) found {
 	case f.Wish.From != "" && !hasSavedSinceWish && !sameSnapshot(sign.Origin, f.Wish.From):
 		state.doubt = "it is not known whether the restart " + fromWords(f.Wish.From) + " was carried out"
 		return state
-	case savedNothing && f.startedInVain(sign, facts.CalledOff):
+	case savedNothing && (f.startedInVain(sign, facts.CalledOff) || triedEndedRestart):
 		state.doubt = "its last run tried the restart " + fromWords(sign.Origin) + ", which has ended since"
 		return state
 	case savedNothing && isKept:
 		return kept
+	case savedNothing && triedChoice && state.path != "": // that run has not changed the job's state
 	case savedNothing && sign.Origin != "": // it has given up what the run before it saved later
 		state = f.originOf(sign, facts.Named, state.path == "")
-		state.place = place{term: watched, run: sign.Run}
+		state.place, state.isOrigin = place{term: watched, run: sign.Run}, true
 	case savedNothing && sign.State != "" && state.path != "":
 		state.doubt = "its last run has saved nothing, and left no record of what it started from"
 	case state.path == "" && len(byTerm[f.EarlierTerm]) > 0 && f.EarlierTerm > 0:

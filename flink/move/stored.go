@@ -277,6 +277,8 @@ type Facts struct {
 	MayHaveRunElsewhere    bool     // in a term that the hub has lost
 	// CalledOff is what the last restart named, if that was refused or withdrawn. A run may have tried it all the same.
 	CalledOff string
+	// endedOrigin is what the source's last run started from, if a person has ended the last restart that named it.
+	endedOrigin string
 	// RestartCanWait is set if the job has an open restart, and goes to an agent that keeps it open.
 	RestartCanWait bool
 	// ArrivesSuspended is Suspended for the spec that the job gets at the target.
