@@ -276,6 +276,10 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323806875),
 		// The lost cluster begins a restart behind the marker and saves nothing. A plain restart has overtaken it.
 		drawMix(3323811829),
+		// The job has another program than in the backup, and its cluster was removed.
+		drawMix(3323813454),
+		// The backup has a settled run of a job that is undeleted since, with a bad program.
+		drawMix(3323814278),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -45,7 +45,8 @@ func (s *scenario) restore(file string) {
 		s.repair(name)
 	}
 	s.wait(2 * time.Minute)
-	uid, good := s.uid(), s.good
+	uid, good, program := s.uid(), s.good, version(s.spec())
+	unproven, goodSince := s.unproven, s.goodSince
 	failsOver, hasLostCluster := s.isLost(), s.job.GetStatus().GetFreshness() == "frozen"
 	for _, name := range clusterNames {
 		s.cutOff(name)
@@ -74,6 +75,7 @@ func (s *scenario) restore(file string) {
 	case strings.Contains(out, "Missing") && hasLostCluster: // it has moved since the backup, and that cluster was removed
 		s.obey("recover accept clicks", out)
 		s.wait(settle)
+		s.repeatLostEdit(program)
 		if needsFailover := s.job.GetStatus().GetFreshness() == "frozen"; !needsFailover { // which finds the state by itself
 			s.findLastState()
 		}
@@ -86,8 +88,21 @@ func (s *scenario) restore(file string) {
 	case !strings.Contains(out, "Nothing to settle"):
 		s.breaks(wayOut, "%s", out)
 	}
+	if s.uid() == uid && s.goodSince.Equal(goodSince) {
+		s.unproven = unproven // the hub may have shown a settled run of the job from before its undelete
+	}
+	if !s.deleted && hasLostCluster {
+		s.repeatLostEdit(program)
+	}
 	if !s.deleted && (failsOver || hasLostCluster || s.hasCanceledFailoverSinceBackup()) {
 		s.repeatLostFailover()
+	}
+}
+
+// repeatLostEdit applies the last good program, as `recover` says, if only a lost cluster had it.
+func (s *scenario) repeatLostEdit(lastProgram string) {
+	if hasOlderProgram := version(s.spec()) != lastProgram && version(s.spec()) != version(s.good[0]); hasOlderProgram {
+		s.setBack("")
 	}
 }
 

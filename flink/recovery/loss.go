@@ -59,7 +59,7 @@ func (l Loss) ToRepeat() []string {
 		restrictions = []string{"revocations, removals, cordons and quotas made after " + l.KeptUntil.UTC().Format(time.RFC3339) + ", if there were any"}
 	}
 	return append(restrictions,
-		"changes of jobs that had not reached an agent, spec.placement and spec.priority: apply your manifests again",
+		"changes of jobs that had reached no agent or only a lost one, spec.placement and spec.priority: apply your manifests again",
 		"spec.failover, unless the job's agent has returned it: apply your manifests again",
 		"moves and failovers whose target was not starting the job yet",
 		"values of secrets that no job uses, and uploaded jars of jobs without state: set them again, and apply your manifests again",
