@@ -280,6 +280,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323813454),
 		// The backup has a settled run of a job that is undeleted since, with a bad program.
 		drawMix(3323814278),
+		// A cluster that is cut off starts the job again before it hears of its deletion with the policy orphan.
+		drawMix(3323823458),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

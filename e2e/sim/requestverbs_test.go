@@ -92,7 +92,9 @@ func (s *scenario) orphanAndUndelete() {
 			s.killFlink(name)
 		}
 	}
-	s.undelete("--uid", s.uid())
+	s.orphan = s.uid()
+	s.undelete("--uid", s.orphan)
+	s.orphan = ""
 }
 
 func (s *scenario) dropOperator() {

@@ -64,6 +64,7 @@ type scenario struct {
 	git      *repository    // nil: the job has had no object
 	gone     bool           // the hub had no such job at the last look
 	unproven bool           // no version has settled since an undelete
+	orphan   string         // the uid that was deleted with that policy, while it is being undeleted
 	doubted  string         // the job's newest state when an undelete has last warned
 
 	cameToBadImage bool

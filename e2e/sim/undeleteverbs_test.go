@@ -80,12 +80,25 @@ func (s *scenario) findLastState() {
 		s.repair(name)
 	}
 	s.wait(2 * time.Minute)
+	s.endOrphan()
 	var newest sim.File
 	s.oracle.with(func() { newest = s.oracle.newest(anyTerm) })
 	if files := s.filesOfAllUIDs(); len(s.storage.Files(newest.Path)) == 0 && len(files) > 0 { // a cluster without a fence has discarded it
 		newest = files[0]
 	}
 	s.obey("restart clicks --from "+newest.Path, "")
+}
+
+// endOrphan ends by hand a Flink that an agent started again before it heard of the policy orphan.
+func (s *scenario) endOrphan() {
+	for _, m := range s.world.Agents {
+		for _, run := range m.Place.Alive() {
+			if s.orphan != "" && strings.HasPrefix(run, s.orphan) {
+				s.log("! the Flink that the deletion has left was killed")
+				m.Place.Kill(s.orphan)
+			}
+		}
+	}
 }
 
 // awaitDeletion repairs the clusters that a deletion waits for, and does without a savepoint when `why` advises that.
