@@ -92,6 +92,28 @@ func TestAFailoverKeepsAPersonsChoiceOfState(t *testing.T) {
 	}
 }
 
+func TestARestartThatTheLostClusterOnlyTriedCanStillBeWithdrawn(t *testing.T) {
+	withFences(t, func(f *fences) {
+		chosen := f.savepoint("j", f.start("j", "north", manual))
+		f.run("restart j --from " + chosen)
+		sleep(10 * time.Millisecond)
+		f.diesAtNextStart("j", "north", f.link("north").Cut)
+		sleep(time.Minute)
+		f.run("suspend j")
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
+		f.rest()
+		f.shows("why j", "Request restart-1 is still open")
+
+		f.run("withdraw j restart-1")
+		f.run("resume j")
+		f.rest()
+		f.runsIn("j", "south")
+		if from := f.lastStart("j").File.Path; from == chosen || from == "" {
+			f.t.Errorf("it starts from %q, want its own newest state", from)
+		}
+	})
+}
+
 func TestAChoiceThatWasCarriedOutUnseenIsNotRepeated(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.mayRunTwice()
