@@ -277,7 +277,7 @@ func TestKnownSeeds(t *testing.T) {
 		// The lost cluster begins a restart behind the marker and saves nothing. A plain restart has overtaken it.
 		drawMix(3323811829),
 		// The job has another program than in the backup, and its cluster was removed.
-		drawMix(3323813454),
+		drawMix(3323813454), drawMix(3636323365),
 		// The backup has a settled run of a job that is undeleted since, with a bad program.
 		drawMix(3323814278),
 		// A cluster that is cut off starts the job again before it hears of its deletion with the policy orphan.

@@ -109,9 +109,10 @@ func (s *scenario) isStillAdvised(remedy string) bool {
 }
 
 // setBack applies the last good program, with the consent that a text asks for.
-func (s *scenario) setBack(text string) {
+func (s *scenario) setBack(text string) { s.setBackTo(s.good[0], text) }
+
+func (s *scenario) setBackTo(good flink.Spec, text string) {
 	change := func(spec *flink.Spec) {
-		good := s.good[0]
 		onThisFlink := good
 		onThisFlink.FlinkVersion = spec.FlinkVersion
 		hasAllowed := spec.AllowNonRestoredState && version(*spec) == version(onThisFlink) // a version can need this and a stateChange

@@ -45,7 +45,7 @@ func (s *scenario) restore(file string) {
 		s.repair(name)
 	}
 	s.wait(2 * time.Minute)
-	uid, good, program := s.uid(), s.good, version(s.spec())
+	uid, good, last := s.uid(), s.good, s.spec()
 	unproven, goodSince := s.unproven, s.goodSince
 	failsOver, hasLostCluster := s.isLost(), s.job.GetStatus().GetFreshness() == "frozen"
 	for _, name := range clusterNames {
@@ -75,7 +75,7 @@ func (s *scenario) restore(file string) {
 	case strings.Contains(out, "Missing") && hasLostCluster: // it has moved since the backup, and that cluster was removed
 		s.obey("recover accept clicks", out)
 		s.wait(settle)
-		s.repeatLostEdit(program)
+		s.repeatLostEdit(last)
 		if needsFailover := s.job.GetStatus().GetFreshness() == "frozen"; !needsFailover { // which finds the state by itself
 			s.findLastState()
 		}
@@ -92,17 +92,22 @@ func (s *scenario) restore(file string) {
 		s.unproven = unproven // the hub may have shown a settled run of the job from before its undelete
 	}
 	if !s.deleted && hasLostCluster {
-		s.repeatLostEdit(program)
+		s.repeatLostEdit(last)
 	}
 	if !s.deleted && (failsOver || hasLostCluster || s.hasCanceledFailoverSinceBackup()) {
 		s.repeatLostFailover()
 	}
 }
 
-// repeatLostEdit applies the last good program, as `recover` says, if only a lost cluster had it.
-func (s *scenario) repeatLostEdit(lastProgram string) {
-	if hasOlderProgram := version(s.spec()) != lastProgram && version(s.spec()) != version(s.good[0]); hasOlderProgram {
-		s.setBack("")
+// repeatLostEdit applies the last program again, as `recover` says, if only a lost cluster had it. In place of one that fails, the user
+// takes the last good one.
+func (s *scenario) repeatLostEdit(last flink.Spec) {
+	wanted := last
+	if !works(last) {
+		wanted = s.good[0]
+	}
+	if hasOlderProgram := version(s.spec()) != version(last) && version(s.spec()) != version(wanted); hasOlderProgram {
+		s.setBackTo(wanted, "")
 	}
 }
 
