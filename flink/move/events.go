@@ -81,6 +81,7 @@ func (d *draft) facts(m Move) Facts {
 		OrderedStateless:    mayHaveStartedEmpty && d.hasOrderedStatelessSince(source.Status.ObservedGeneration),
 		CalledOff:           calledOff(j.History),
 		endedOrigin:         endedByPerson(j.History, sign.Origin),
+		sourceHadRestart:    d.open().Restart.IsOpen() && d.open().Restart.At.Before(m.Began),
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),
 	}

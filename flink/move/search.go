@@ -179,7 +179,7 @@ func (f *failover) newestState(facts Facts) found {
 	state := onlyOne(byTerm[watched])
 	kept, isKept := f.keptBesideStatelessRun(facts, state)
 	hasSavedSinceWish := f.Wish.IsRecorded && watched == f.Term && state.place.run > f.Wish.AfterRun
-	triedChoice := f.Chosen != "" && sameSnapshot(sign.Origin, f.Chosen)
+	triedChoice := facts.sourceHadRestart && f.Chosen != "" && sameSnapshot(sign.Origin, f.Chosen)
 	triedEndedRestart := f.startedInVain(sign, facts.endedOrigin) && !isKept && !sameSnapshot(sign.Origin, state.path)
 	switch savedNothing := state.place.run < sign.Run; {
 	case f.mayHaveBeenUndeleted(sign):

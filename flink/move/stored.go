@@ -279,6 +279,8 @@ type Facts struct {
 	CalledOff string
 	// endedOrigin is what the source's last run started from, if a person has ended the last restart that named it.
 	endedOrigin string
+	// sourceHadRestart is set if the open restart is older than the move, so that a run at the source can have tried it.
+	sourceHadRestart bool
 	// RestartCanWait is set if the job has an open restart, and goes to an agent that keeps it open.
 	RestartCanWait bool
 	// ArrivesSuspended is Suspended for the spec that the job gets at the target.
