@@ -282,6 +282,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323814278),
 		// A cluster that is cut off starts the job again before it hears of its deletion with the policy orphan.
 		drawMix(3323823458),
+		// The job is deleted without a savepoint just after its Flink has saved and died.
+		drawMix(1869272993),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

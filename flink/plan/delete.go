@@ -129,6 +129,16 @@ func findLastSavepoint(p *pass, c *RunRecord) *Plan {
 	return p.wait(ReadingSnapshots, flink.Deleting, quick, deletingFindsSavepoint, c.Run, p.why(c))
 }
 
+// findLastCheckpoint looks once for what a dead run has saved unseen, so that an undelete continues from it. An error does not hold
+// the deletion up.
+func findLastCheckpoint(p *pass, c *RunRecord) *Plan {
+	mayHaveSavedUnseen := !c.End.Listed && c.Phase == PhaseProven && c.Spec.Stateful()
+	if n := p.seen.Newest; !mayHaveSavedUnseen || c.HA || n != nil && n.Run == c.Run {
+		return nil
+	}
+	return p.wait(ReadingSnapshots, flink.Deleting, quick, findsNewest, c.Run, p.why(c))
+}
+
 func refuseWithoutSavepoint(p *pass, c *RunRecord) *Plan {
 	if !p.blocked(c) {
 		return nil

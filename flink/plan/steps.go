@@ -46,6 +46,7 @@ var deleting = []step{
 	stopToDelete,
 	endDeleted,
 	findLastSavepoint,
+	findLastCheckpoint,
 	refuseWithoutSavepoint,
 	reportGone,
 }
