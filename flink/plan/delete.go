@@ -133,7 +133,8 @@ func findLastSavepoint(p *pass, c *RunRecord) *Plan {
 // the deletion up.
 func findLastCheckpoint(p *pass, c *RunRecord) *Plan {
 	mayHaveSavedUnseen := !c.End.Listed && c.Phase == PhaseProven && c.Spec.Stateful()
-	if n := p.seen.Newest; !mayHaveSavedUnseen || c.HA || n != nil && n.Run == c.Run {
+	isReadable := !c.HA && !p.look(c).Alive() // if its processes are back, sweep ends them first
+	if n := p.seen.Newest; !mayHaveSavedUnseen || !isReadable || n != nil && n.Run == c.Run {
 		return nil
 	}
 	return p.wait(ReadingSnapshots, flink.Deleting, quick, findsNewest, c.Run, p.why(c))
