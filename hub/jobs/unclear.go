@@ -178,8 +178,13 @@ func (s *Service) AcceptUnclear(ctx context.Context, who, tenant, name string) (
 		next = "it continues in " + u.Cluster
 		if j.Unclear == recovery.Missing {
 			a, _ := t.Assignment(j.UID)
-			j.MayHaveRun = a.Term // so it never starts empty, or from a snapshot that is long outdated
 			j.LastTerm = max(j.LastTerm, move.LastTermAfterLoss(a, t.Now()))
+			if !u.IsClusterRemoved { // what it saves from now on must count as newer than the snapshots of each forgotten term
+				j.LastTerm++
+				a.Term, a.Why = j.LastTerm, move.AcceptedAfterRestore
+				t.PutAssignment(a)
+			}
+			j.MayHaveRun = a.Term // so it never starts empty, or from a snapshot that is long outdated
 			next = fmt.Sprintf("cluster %s gets it again, and waits until you name the state to start from: see `waterwheel why %s`", u.Cluster, name)
 		}
 		if u.IsClusterRemoved {
