@@ -70,8 +70,12 @@ func giveUpUnasked(p *pass, c *RunRecord) *Plan {
 	rest := p.look(c).REST
 	never := c.Phase == PhaseSubmitted && !p.m.HadSnapshot && (rest.Job == nil || !rest.Job.AllRunning()) && !p.mayRun(c)
 	mute := p.policy() == flink.DeleteCancel && (!rest.Reachable || c.HA && rest.Job == nil)
-	if live(c) && (never || mute) {
-		p.endUnread(c, EndCanceled, &flink.Cause{Message: "deleted"})
+	switch cause := (&flink.Cause{Message: "deleted"}); {
+	case !live(c):
+	case mute && savesToItsDirectory(c):
+		p.end(c, EndCanceled, cause) // see findLastCheckpoint
+	case never || mute:
+		p.endUnread(c, EndCanceled, cause)
 	}
 	return nil
 }
@@ -123,7 +127,7 @@ func endDeleted(p *pass, c *RunRecord) *Plan {
 }
 
 func findLastSavepoint(p *pass, c *RunRecord) *Plan {
-	if n := p.seen.Newest; p.policy() != flink.DeleteSavepoint || c.StopDir == "" || c.End.Listed || n != nil && n.Run == c.Run {
+	if p.policy() != flink.DeleteSavepoint || c.StopDir == "" || p.hasLookedAt(c) {
 		return nil
 	}
 	return p.wait(ReadingSnapshots, flink.Deleting, quick, deletingFindsSavepoint, c.Run, p.why(c))
@@ -132,12 +136,22 @@ func findLastSavepoint(p *pass, c *RunRecord) *Plan {
 // findLastCheckpoint looks once for what a dead run has saved unseen, so that an undelete continues from it. An error does not hold
 // the deletion up.
 func findLastCheckpoint(p *pass, c *RunRecord) *Plan {
-	mayHaveSavedUnseen := !c.End.Listed && c.Phase == PhaseProven && c.Spec.Stateful()
-	isReadable := !c.HA && !p.look(c).Alive() // if its processes are back, sweep ends them first
-	if n := p.seen.Newest; !mayHaveSavedUnseen || !isReadable || n != nil && n.Run == c.Run {
+	hasComeBack := p.look(c).Alive() // sweep ends its processes first
+	if !savesToItsDirectory(c) || hasComeBack || p.hasLookedAt(c) {
 		return nil
 	}
 	return p.wait(ReadingSnapshots, flink.Deleting, quick, findsNewest, c.Run, p.why(c))
+}
+
+// savesToItsDirectory reports whether a run may have state of which only its directory tells.
+func savesToItsDirectory(c *RunRecord) bool {
+	return c.Phase == PhaseProven && c.Spec.Stateful() && !c.HA
+}
+
+// hasLookedAt reports whether the directory of a dead run was read, or could not be.
+func (p *facts) hasLookedAt(c *RunRecord) bool {
+	n := p.seen.Newest
+	return c.End.Listed || n != nil && n.Run == c.Run
 }
 
 func refuseWithoutSavepoint(p *pass, c *RunRecord) *Plan {

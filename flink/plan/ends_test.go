@@ -266,3 +266,15 @@ func TestASecondExecuteIsHeardOfAfterTheFirst(t *testing.T) {
 		}
 	}
 }
+
+// An undelete continues from the snapshot of the last report.
+func TestAJobThatIsDeletedWhileItsJobManagerIsSilentReportsItsNewestCheckpoint(t *testing.T) {
+	s := newScript()
+	reported := func() int64 { return s.w.statuses[len(s.w.statuses)-1].Snapshot.ID }
+	s.play(t, []string{"order interval=2s", "run 30s", "kill rest", "run 30s"})
+	seen := reported()
+	s.play(t, []string{"delete cancel", "run 20s"})
+	if last := reported(); !s.gone || last <= seen {
+		t.Errorf("gone %t, with checkpoint %d; the job has saved for 30s after checkpoint %d", s.gone, last, seen)
+	}
+}

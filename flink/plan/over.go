@@ -286,7 +286,8 @@ func (p *facts) settled(c *RunRecord) bool {
 	}
 	j := p.look(c).REST.Job
 	isTerminal := j != nil && flink.JobTerminal(j.State)
-	return isTerminal && (c.End.Listed || p.needsNoStateOf(c) && !j.Unread)
+	isLeftBehind := isTerminal && !j.Unread && p.needsNoStateOf(c)
+	return isTerminal && c.End.Listed || isLeftBehind
 }
 
 // needsNoStateOf reports whether a stateless order leaves the state of a run behind. The job returns to that state if a restart that
