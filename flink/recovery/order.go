@@ -16,6 +16,9 @@ const StoppedAnnotation = "waterwheel.dev/stopped-for-move"
 // FailoverAnnotation is on an order whose job has spec.failover, or had one. Agents only keep it.
 const FailoverAnnotation = "waterwheel.dev/failover"
 
+// NoFallbackAnnotation is on an order that is too large for the earlier versions of its job. Agents only keep it.
+const NoFallbackAnnotation = "waterwheel.dev/fallback-left-out"
+
 // FailoverText is the value of FailoverAnnotation.
 func FailoverText(f flink.Failover) string { return f.Mode + "," + f.After }
 
@@ -62,10 +65,10 @@ func Rebuild(o flink.Order, have flink.Job) (j flink.Job, stopped bool) {
 	return j, stopped
 }
 
-// ownSettledVersion is the last good version of an order that has none to return to; nil: no version has settled. An order leaves
+// ownSettledVersion is the last good version of an order that has none to return to; nil: the order does not tell. An order leaves
 // that version out if it runs as the order's own spec does.
 func ownSettledVersion(o flink.Order) *flink.Version {
-	if o.History == nil {
+	if o.History == nil || o.Annotations[NoFallbackAnnotation] != "" {
 		return nil
 	}
 	var last int32

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -15,6 +16,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/flink/place"
 	"github.com/waterwheel-io/waterwheel/flink/plan"
+	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/jobs"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
@@ -195,4 +197,29 @@ func TestOrdersTellAnAgentWithoutRecordsWhatRan(t *testing.T) {
 			t.Errorf("settled generations %v", row.Status.Settled)
 		}
 	})
+}
+
+func TestARestoredHubTakesNoUnprovenSpecOfALargeOrderForTheLastGoodVersion(t *testing.T) {
+	large := func(letter string) flink.Job {
+		j := wanted("clicks")
+		j.Spec.Jar.Args = slices.Repeat([]string{strings.Repeat(letter, 1000)}, 200)
+		return j
+	}
+	w := twoClusters(t)
+	uid := w.apply(t, large("a"), jobs.Created).UID
+	settled := runsGeneration(1, 1)
+	settled.History = &flink.History{Versions: []flink.Verdict{{Kind: flink.VersionSettled, Generation: 1, Term: 1, Run: 1}}}
+	w.report(t, uid, settled)
+	w.apply(t, large("b"), jobs.Configured)
+	if _, err := w.Restart(t.Context(), "admin/ann", "default", "clicks", "s3://b/savepoint-1"); err != nil { // so its order has a history
+		t.Fatal(err)
+	}
+
+	order := w.orderTo(t, "c1", uid)
+	if order.Fallback.Good != nil || order.History == nil || len(order.History.Versions) == 0 {
+		t.Fatalf("want an order that tells of a settled version, and has no room for it; its history is %+v", order.History)
+	}
+	if rebuilt, _ := recovery.Rebuild(order, flink.Job{}); rebuilt.Fallback.Good != nil {
+		t.Errorf("the spec of generation %d counts as good, though it has never run", order.Generation)
+	}
 }
