@@ -8,6 +8,7 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/failover"
 	"github.com/waterwheel-io/waterwheel/flink/fallback"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/report"
 	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/internal/presence"
@@ -77,7 +78,8 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.SlotsAtRisk = known.Status.Slots.NotReadBy(job.Spec)
 		known.Status.History = new(s.cfg.Store.WithHistory(view, job).History)
 	}
-	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, known.Status) || isWayBack(job.Fallback.Good, job, known.Status)
+	ran := s.generationThatRan(view, job, known.Status)
+	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, ran, known.Status) || isWayBack(job.Fallback.Good, job, ran, known.Status)
 	if v := job.Fallback.Running; v != nil && v.Generation == known.Status.ObservedGeneration {
 		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.RolledBackFrom(job.Spec, true), job.Spec)
 	}
@@ -116,13 +118,23 @@ func rightsOf(p access.Principal, tenant string) report.Rights {
 	}
 }
 
-// isWayBack reports whether `rollback` without a generation would take a version: it differs, and it runs or has settled.
-func isWayBack(v *flink.Version, job store.Job, s flink.Status) bool {
+// generationThatRan is the one that `rollback` takes for the job's present version. Until an edit has taken over, the history tells:
+// the current run may have saved nothing.
+func (s *service) generationThatRan(view *store.View, job store.Job, st flink.Status) int32 {
+	if st.ObservedGeneration >= job.Generation {
+		return st.ObservedGeneration
+	}
+	next := history.Next(s.cfg.Store.WithHistory(view, job).History, flink.Order{Generation: job.Generation, Restart: job.Restart, Spec: job.Spec})
+	return cmp.Or(next.Ran, st.ObservedGeneration)
+}
+
+// isWayBack reports whether `rollback` without a generation would take a version: it differs, and it is the one that ran or has settled.
+func isWayBack(v *flink.Version, job store.Job, ran int32, s flink.Status) bool {
 	if v == nil || v.Generation == job.Generation || !flink.NeedsNewRun(v.Spec, job.Spec) {
 		return false
 	}
 
-	return len(s.Settled) == 0 || v.Generation == s.ObservedGeneration || slices.Contains(s.Settled, v.Generation)
+	return len(s.Settled) == 0 || v.Generation == ran || slices.Contains(s.Settled, v.Generation)
 }
 
 func factsOfJob(job store.Job) report.Job {
