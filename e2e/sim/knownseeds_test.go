@@ -284,6 +284,10 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3323823458),
 		// The job is deleted without a savepoint just after its Flink has saved and died.
 		drawMix(1869272993),
+		// A version that has saved nothing fails just after the job was rolled back from it.
+		drawMix(3661929926),
+		// A cluster is lost while it stops a run that had started empty, and has saved nothing.
+		drawMix(3661931876),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -193,7 +193,7 @@ func (f *failover) wayWithoutTheStop(facts Facts) string {
 	if state.doubt != "" {
 		return "choose a snapshot. Its newest state is not certain: " + f.doubtWords(facts.Target.Inventory, state)
 	}
-	return "continue from " + cmp.Or(state.path, "no state")
+	return "continue " + fromWords(cmp.Or(state.path, flink.FromNothing))
 }
 
 // lastFailure is a sentence on why the last start has failed; empty: none has.

@@ -96,6 +96,15 @@ func TestAFailoverWaitsForItsFence(t *testing.T) {
 	}
 }
 
+func TestAFailoverThatWaitsForAStopAdvisesNoPathForAnEmptyStart(t *testing.T) {
+	m := fencing()
+	f := marks(m, flink.LifeSign{State: flink.BeatRunning, Run: 2, Origin: flink.FromNothing, Stopping: true}, checkpointOf("t3/r1", "5"))
+	f.Named, f.Target.Inventory.Copied = []string{flink.FromNothing}, nil
+	if m, _ = move.Next(m, f); !strings.Contains(m.Why, "down for good, continue without state") {
+		t.Errorf("%s: %s", m.Phase, m.Why)
+	}
+}
+
 func TestAWatchStandsByUntilItsEnd(t *testing.T) {
 	m := move.Begin(move.Move{ID: "1", Kind: move.Trial, Fences: true, Until: now.Add(time.Hour)}, now)
 	f := marks(m, flink.LifeSign{Storage: flink.StorageCopy})

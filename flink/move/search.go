@@ -330,7 +330,8 @@ func (f *failover) candidates(have flink.Inventory, likeliest string) string {
 	slices.SortFunc(all, func(a, b flink.Stored) int { return placeOf(b).compare(placeOf(a)) })
 	var paths []string
 	mayBeMissing := sameSnapshot(likeliest, f.Snapshot) && !sameSnapshot(likeliest, have.Sign.NewestElsewhere)
-	if likeliest != "" && !mayBeMissing && have.DamageOf(likeliest).IsZero() {
+	isSnapshot := likeliest != "" && !flink.IsNothing(likeliest)
+	if isSnapshot && !mayBeMissing && have.DamageOf(likeliest).IsZero() {
 		paths = append(paths, likeliest)
 	}
 	for _, s := range all {
