@@ -70,7 +70,8 @@ func giveUpUnasked(p *pass, c *RunRecord) *Plan {
 	rest := p.look(c).REST
 	never := c.Phase == PhaseSubmitted && !p.m.HadSnapshot && (rest.Job == nil || !rest.Job.AllRunning()) && !p.mayRun(c)
 	mute := p.policy() == flink.DeleteCancel && (!rest.Reachable || c.HA && rest.Job == nil)
-	switch cause := (&flink.Cause{Message: "deleted"}); {
+	cause := &flink.Cause{Message: "deleted"}
+	switch {
 	case !live(c):
 	case mute && savesToItsDirectory(c):
 		p.end(c, EndCanceled, cause) // see findLastCheckpoint

@@ -145,9 +145,7 @@ func (s *Service) encodeFor(cluster string, o *flink.Order, resume bool) ([]byte
 	}
 	o.Fallback = flink.Fallback{}
 	if f.Good != nil && o.History != nil { // or a restored hub would take the order's spec for the last good version
-		annotations := map[string]string{recovery.NoFallbackAnnotation: "true"}
-		maps.Copy(annotations, o.Annotations)
-		o.Annotations = annotations
+		annotate(o, recovery.NoFallbackAnnotation, "true")
 	}
 	if v := f.Running; v != nil && resume && !o.Deleted {
 		o.Generation, o.Spec, o.Overrides = v.Generation, v.Spec, v.Overrides

@@ -2,7 +2,6 @@ package jobs
 
 import (
 	"cmp"
-	"maps"
 	"strconv"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -28,9 +27,8 @@ func (s *Service) fillKeep(t *store.Txn, clusterUID string, o *flink.Order, keep
 	if !s.takesDefault(t, clusterUID, o.UID, defaultKeepAnnotation) {
 		return
 	}
-	annotations := map[string]string{defaultKeepAnnotation: strconv.Itoa(int(keep))}
-	maps.Copy(annotations, o.Annotations)
-	o.Spec.Snapshots.Keep, o.Annotations = keep, annotations
+	annotate(o, defaultKeepAnnotation, strconv.Itoa(int(keep)))
+	o.Spec.Snapshots.Keep = keep
 }
 
 // annotateIndependent adds the job's default for its independent snapshot to an order. It stays out of the spec, so that the
@@ -39,9 +37,7 @@ func (s *Service) annotateIndependent(t *store.Txn, clusterUID string, o *flink.
 	if every == "" || o.Deleted || !s.takesDefault(t, clusterUID, o.UID, flink.IndependentAnnotation) {
 		return
 	}
-	annotations := map[string]string{flink.IndependentAnnotation: every}
-	maps.Copy(annotations, o.Annotations)
-	o.Annotations = annotations
+	annotate(o, flink.IndependentAnnotation, every)
 }
 
 // takesDefault reports whether a cluster's agent is known to accept an order with the annotation of a default.

@@ -1,8 +1,6 @@
 package jobs
 
 import (
-	"maps"
-
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 	"github.com/waterwheel-io/waterwheel/internal/feed"
@@ -18,7 +16,5 @@ func (s *Service) annotateMinCPU(t *store.Txn, clusterUID string, o *flink.Order
 	if isTaken := keepsHistories && isKnown || s.takesDefault(t, clusterUID, o.UID, flink.MinCPUAnnotation); !isTaken {
 		return
 	}
-	annotations := map[string]string{flink.MinCPUAnnotation: spec.MinCPU}
-	maps.Copy(annotations, o.Annotations)
-	o.Annotations = annotations
+	annotate(o, flink.MinCPUAnnotation, spec.MinCPU)
 }

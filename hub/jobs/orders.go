@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"fmt"
+	"maps"
 
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/history"
@@ -52,6 +53,13 @@ func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error
 		Deleted: order.Deleted, Policy: order.Policy, Body: body, Schema: OrderSchema, MayHaveRun: saved.MayHaveRun == a.Term,
 	})
 	return nil
+}
+
+// annotate adds an annotation that an order does not have yet. The job's own map stays as it is.
+func annotate(o *flink.Order, key, value string) {
+	annotations := map[string]string{key: value}
+	maps.Copy(annotations, o.Annotations)
+	o.Annotations = annotations
 }
 
 func clusterName(t *store.Txn, uid string) string {

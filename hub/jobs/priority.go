@@ -1,7 +1,6 @@
 package jobs
 
 import (
-	"maps"
 	"strconv"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -14,7 +13,5 @@ func (s *Service) annotatePriority(t *store.Txn, clusterUID string, o *flink.Ord
 	if priority == 0 || o.Deleted || !s.takesDefault(t, clusterUID, o.UID, flink.PriorityAnnotation) {
 		return
 	}
-	annotations := map[string]string{flink.PriorityAnnotation: strconv.Itoa(int(priority))}
-	maps.Copy(annotations, o.Annotations)
-	o.Annotations = annotations
+	annotate(o, flink.PriorityAnnotation, strconv.Itoa(int(priority)))
 }

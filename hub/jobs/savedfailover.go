@@ -1,8 +1,6 @@
 package jobs
 
 import (
-	"maps"
-
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -17,9 +15,7 @@ func (s *Service) annotateFailover(t *store.Txn, clusterUID string, o *flink.Ord
 	}
 	canFence, known := s.offers(clusterUID, o.UID, feed.Fences)
 	if f != (flink.Failover{}) && canFence && known || s.carries(t, clusterUID, o.UID, recovery.FailoverAnnotation) {
-		annotations := map[string]string{recovery.FailoverAnnotation: recovery.FailoverText(f)}
-		maps.Copy(annotations, o.Annotations)
-		o.Annotations = annotations
+		annotate(o, recovery.FailoverAnnotation, recovery.FailoverText(f))
 	}
 }
 
