@@ -108,6 +108,15 @@ func NextAfter(h flink.History, ran int32, o flink.Order) Start {
 	return s
 }
 
+// Present is the generation that a rollback takes for a job's present version. Until the order's has taken over, the history tells:
+// the run that the job's status shows may have saved nothing.
+func (s Start) Present(observed, ordered int32) int32 {
+	if s.Ran > 0 && observed < ordered {
+		return s.Ran
+	}
+	return observed
+}
+
 // NextOf is Next for a job as the hub has it.
 func NextOf(j flink.Job) Start {
 	return Next(j.History, flink.Order{Generation: j.Generation, Restart: j.Restart, Spec: j.Spec})

@@ -78,7 +78,7 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 		known.SlotsAtRisk = known.Status.Slots.NotReadBy(job.Spec)
 		known.Status.History = new(s.cfg.Store.WithHistory(view, job).History)
 	}
-	ran := s.generationThatRan(view, job, known.Status)
+	ran := s.presentGeneration(view, job, known.Status)
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, ran, known.Status) || isWayBack(job.Fallback.Good, job, ran, known.Status)
 	if v := job.Fallback.Running; v != nil && v.Generation == known.Status.ObservedGeneration {
 		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.RolledBackFrom(job.Spec, true), job.Spec)
@@ -118,14 +118,12 @@ func rightsOf(p access.Principal, tenant string) report.Rights {
 	}
 }
 
-// generationThatRan is the one that `rollback` takes for the job's present version. Until an edit has taken over, the history tells:
-// the current run may have saved nothing.
-func (s *service) generationThatRan(view *store.View, job store.Job, st flink.Status) int32 {
+// presentGeneration is history.Start.Present. It reads a history only during an edit, since a list gathers thousands of jobs.
+func (s *service) presentGeneration(view *store.View, job store.Job, st flink.Status) int32 {
 	if st.ObservedGeneration >= job.Generation {
 		return st.ObservedGeneration
 	}
-	next := history.Next(s.cfg.Store.WithHistory(view, job).History, flink.Order{Generation: job.Generation, Restart: job.Restart, Spec: job.Spec})
-	return cmp.Or(next.Ran, st.ObservedGeneration)
+	return history.NextOf(s.cfg.Store.WithHistory(view, job).Job).Present(st.ObservedGeneration, job.Generation)
 }
 
 // isWayBack reports whether `rollback` without a generation would take a version: it differs, and it is the one that ran or has settled.

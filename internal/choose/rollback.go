@@ -35,10 +35,8 @@ func before(j *flinkv1.Job, versions []*adminv1.JobVersion) *adminv1.JobVersion 
 		return v != nil && v.GetGeneration() < j.GetMetadata().GetGeneration() &&
 			!flink.SpecEqual(flink.Default(restored(j, versions, v)), flink.Default(wire.SpecFromProto(j.GetSpec())))
 	}
-	next, current := wire.NextOf(j), j.GetStatus().GetObservedGeneration()
-	if next.Ran > 0 && current < j.GetMetadata().GetGeneration() {
-		current = next.Ran // the current run may never have started
-	}
+	next := wire.NextOf(j)
+	current := next.Present(j.GetStatus().GetObservedGeneration(), j.GetMetadata().GetGeneration())
 	if running := version(versions, current); differs(running) {
 		return running
 	}
