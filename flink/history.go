@@ -110,6 +110,8 @@ const (
 	IntentByUndelete IntentOrigin = "Undelete"
 	// IntentByUndeleteInDoubt has warned that its snapshot may not be the newest, or not be there.
 	IntentByUndeleteInDoubt IntentOrigin = "UndeleteInDoubt"
+	// IntentByRecover gives a cluster a job that a restored hub knows only from its backup.
+	IntentByRecover IntentOrigin = "Recover"
 )
 
 // IntentOutcome is what came of an intent. A closed intent never opens again.

@@ -8,15 +8,20 @@ import (
 	"github.com/waterwheel-io/waterwheel/flink"
 )
 
-// withAcceptedJob runs a test with a job that was moved and deleted after the backup, and is accepted in north again. The restored hub
-// does not know the term that wrote the job's last savepoint.
-func withAcceptedJob(t *testing.T, test func(f *fences, savepoint string)) {
+// withMissingJob runs a test with a job that was moved and deleted after the backup, which has it in north. The restored hub does not
+// know the term that wrote the job's last savepoint.
+func withMissingJob(t *testing.T, test func(f *fences, savepoint string)) {
 	t.Helper()
-	for _, mode := range []string{"", flink.FailoverManual} {
-		t.Run(fmt.Sprintf("fenced %t", mode != ""), func(t *testing.T) {
+	for _, c := range []struct {
+		mode        string
+		isSuspended bool // at the backup, so the snapshot that the backup knows stays in the storage
+	}{{"", true}, {flink.FailoverManual, true}, {"", false}, {flink.FailoverManual, false}} {
+		t.Run(fmt.Sprintf("fenced %t, suspended %t", c.mode != "", c.isSuspended), func(t *testing.T) {
 			withFences(t, func(f *fences) {
-				f.start("clicks", "north", func(s *flink.Spec) { s.Failover.Mode = mode })
-				f.run("suspend clicks --wait") // so the snapshot that the backup knows stays in the storage
+				f.start("clicks", "north", func(s *flink.Spec) { s.Failover.Mode = c.mode })
+				if c.isSuspended {
+					f.run("suspend clicks --wait")
+				}
 				f.backup()
 				f.run("resume clicks --wait")
 				f.run("move clicks --to south")
@@ -24,13 +29,20 @@ func withAcceptedJob(t *testing.T, test func(f *fences, savepoint string)) {
 				savepoint := f.deleteClicks()
 
 				f.restore()
-				f.follow("recover", "recover accept")
-				f.run("resume clicks")
-				f.rest()
 				test(f, savepoint)
 			})
 		})
 	}
+}
+
+func withAcceptedJob(t *testing.T, test func(f *fences, savepoint string)) {
+	t.Helper()
+	withMissingJob(t, func(f *fences, savepoint string) {
+		f.follow("recover", "recover accept")
+		f.run("resume clicks")
+		f.rest()
+		test(f, savepoint)
+	})
 }
 
 func (f *fences) losesNorth() {
@@ -55,13 +67,76 @@ func TestAnAcceptedJobFailsOverWithWhatItHasSavedSince(t *testing.T) {
 	})
 }
 
-func TestAnAcceptedJobThatHasNotRunStillWaitsForItsStateAfterAFailover(t *testing.T) {
-	withAcceptedJob(t, func(f *fences, savepoint string) {
-		f.losesNorth()
-		f.shows("why clicks", "not known for certain", "the likeliest first: "+savepoint)
-		f.run("restart clicks --from " + savepoint)
+// Each way ends where a person names the job's last savepoint. No run may have started from the backup's snapshot before that.
+func TestAnAcceptedJobWaitsForItsStateWhereverItGoes(t *testing.T) {
+	ways := []struct {
+		name, endsIn string
+		take         func(f *fences, savepoint string)
+	}{
+		{"a failover", "south", func(f *fences, savepoint string) {
+			f.losesNorth()
+			f.shows("why clicks", "its newest state is not certain", "the likeliest first: "+savepoint)
+		}},
+		{"a move while it is suspended", "south", func(f *fences, _ string) {
+			f.run("suspend clicks --wait")
+			f.run("move clicks --to south")
+			f.run("resume clicks")
+			f.rest()
+			f.shows("why clicks", "Stopped", "--from PATH")
+		}},
+		{"an undelete", "north", func(f *fences, _ string) {
+			f.run("delete job clicks --wait")
+			f.run("undelete clicks")
+			f.rest()
+			f.shows("why clicks", "Its state is not known")
+			f.run("resume clicks")
+		}},
+	}
+	for _, way := range ways {
+		for _, isRestoredAgain := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s, restored again %t", way.name, isRestoredAgain), func(t *testing.T) {
+				withAcceptedJob(t, func(f *fences, savepoint string) {
+					if isRestoredAgain {
+						f.restore() // the same backup, so the hub learns of the new term from north alone
+					}
+					way.take(f, savepoint)
+					f.run("restart clicks --from " + savepoint)
+					f.rest()
+					f.runsIn("clicks", way.endsIn)
+					f.clicksContinuesFrom(savepoint)
+				})
+			})
+		}
+	}
+}
+
+func TestAnAcceptedJobWaitsForItsStateIfItsClusterIsLostBeforeItHearsOfIt(t *testing.T) {
+	withMissingJob(t, func(f *fences, savepoint string) {
+		f.powerOff("north")
+		f.follow("recover", "recover accept")
+		f.run("resume clicks")
+		sleep(time.Minute)
+		f.run("failover north --to south --confirm-it-is-down --wait=false")
 		f.rest()
-		f.runsIn("clicks", "south")
+		f.shows("why clicks", "its newest state is not certain", "the likeliest first: "+savepoint)
+		f.run("restart clicks --from " + savepoint)
 		f.clicksContinuesFrom(savepoint)
+	})
+}
+
+func TestAnAcceptedStatelessJobRunsAfterARestart(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.start("clicks", "north", manual, func(s *flink.Spec) { s.UpgradeMode = flink.UpgradeStateless })
+		f.backup()
+		f.run("delete job clicks --wait")
+		f.restore()
+		f.follow("recover", "recover accept")
+		f.rest()
+		f.mayRunTwice()
+		f.run("restart clicks")
+		f.ready("clicks")
+		f.rest() // after a restore, a job moves only once it has saved
+		f.run("move clicks --to south")
+		f.runsIn("clicks", "south")
 	})
 }

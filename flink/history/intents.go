@@ -129,3 +129,19 @@ func IsCalledOff(h flink.History, restart int32) bool {
 func HasSavedIn(h flink.History, term int32) bool {
 	return h.Head.Term >= term && h.Head.Snapshot != "" && !flink.SamePath(h.Head.Snapshot, Last(h, flink.Intent.IsArrival).From)
 }
+
+// IsFromBackup reports whether what a cluster said in a term is from before the job was accepted. Its snapshot is then not the job's
+// state, since a term that the hub has forgotten may have saved a newer one.
+func IsFromBackup(h flink.History, term int32) bool { return term < lastAcceptance(h).Term }
+
+// WithoutBackupHead drops a head from before the job was accepted. A hub that is restored once more has that head again.
+func WithoutBackupHead(h flink.History) flink.History {
+	if !IsFromBackup(h, h.Head.Term) {
+		return h
+	}
+	return Arrived(h, lastAcceptance(h))
+}
+
+func lastAcceptance(h flink.History) flink.Intent {
+	return Last(h, func(i flink.Intent) bool { return i.By == flink.IntentByRecover })
+}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
+	"github.com/waterwheel-io/waterwheel/flink/history"
 	"github.com/waterwheel-io/waterwheel/flink/recovery"
 	"github.com/waterwheel-io/waterwheel/flink/retain"
 )
@@ -46,6 +47,9 @@ func (d *draft) beginJourney(to, by string, term int32) journey {
 	j := journey{
 		ID: retain.FreshID(d.job.Requests, d.now), By: by, Snapshot: source.Report.LastWords.Snapshot.Path, Began: d.now,
 		From: holder.ClusterUID, To: to, Term: holder.Term, Arrival: term, SourceRestart: restart, TargetRestart: restart + 1,
+	}
+	if history.IsFromBackup(d.job.History, source.Report.Term) {
+		j.Snapshot = ""
 	}
 	head := d.job.History.Head
 	noRunReportsHead := head.Forgone || head.Kind == flink.HeadKnown && source.Report.Status.Run == 0

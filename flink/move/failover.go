@@ -49,9 +49,6 @@ func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
 	}
 	heard := d.clusters[f.From].Report.LastWords
 	f.Below, f.StopsAt, f.EarlierTerm = d.directory(&f.journey), heard.AsOf, termFoundIn(j.searches(), f.Snapshot)
-	if knowsOnlyBackup := j.Holder.Why == AcceptedAfterRestore && termOf(f.Snapshot) < f.Term; knowsOnlyBackup {
-		f.Doubted = f.Snapshot
-	}
 	if d.unusedArrival() == "" {
 		f.SnapshotAt = heard.Snapshot.CompletedAt
 	}

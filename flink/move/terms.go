@@ -9,10 +9,6 @@ import (
 // lostTerms is more than the terms that a job can get in a burst. In the long run it gets less than one in a minute.
 const lostTerms = 100
 
-// AcceptedAfterRestore is the reason of an assignment whose term follows terms that the hub may have forgotten. The snapshot that the
-// backup knows is then not known to be the job's state.
-const AcceptedAfterRestore = "accepted here after a restore of the hub"
-
 // NextTerm is a term that no cluster ever had of the job: one that was asked before may have something left of that time.
 func (j Job) NextTerm() int32 {
 	last := max(j.LastTerm, j.Holder.Term)

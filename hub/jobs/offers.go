@@ -145,6 +145,7 @@ func adopt(t *store.Txn, row store.FeedRow, order flink.Order) {
 		j.SecretsChosen = t.Revision()
 	}
 	j.Job, stopped = recovery.Rebuild(adoptSealed(t, order), j.Job)
+	j.History = history.WithoutBackupHead(j.History)
 	adoptKeep(&j, order)
 	adoptPins(&j, order)
 	j.Planned, j.ReturnsTo = order.PlannedRestart(), order.ReturnsTo()

@@ -179,9 +179,9 @@ func (s *Service) AcceptUnclear(ctx context.Context, who, tenant, name string) (
 		if j.Unclear == recovery.Missing {
 			a, _ := t.Assignment(j.UID)
 			j.LastTerm = max(j.LastTerm, move.LastTermAfterLoss(a, t.Now()))
-			if !u.IsClusterRemoved { // what it saves from now on must count as newer than the snapshots of each forgotten term
-				j.LastTerm++
-				a.Term, a.Why = j.LastTerm, move.AcceptedAfterRestore
+			if !u.IsClusterRemoved {
+				accepted := s.world(t, j, t.Now()).Accepted()
+				j.Job, j.LastTerm, a = accepted.Job, accepted.LastTerm, accepted.Holder
 				t.PutAssignment(a)
 			}
 			j.MayHaveRun = a.Term // so it never starts empty, or from a snapshot that is long outdated

@@ -105,6 +105,9 @@ func (s *Store) status(w *said, r *StatusRow) *StatusRow {
 		kept = &StatusRow{}
 	} else if s.hasLostRecord(r, kept) {
 		r.Before = new(kept.LastWords())
+		if j, _ := s.View().Job(r.JobUID); history.IsFromBackup(j.History, kept.Term) {
+			r.Before.Snapshot = flink.Snapshot{}
+		}
 		if old := kept.Status.OldState(); old != nil { // the agent knows only the one in its order, which can be from before the upgrade
 			if e := r.Status.Explanation; e != nil {
 				e.OlderSnapshot, e.OlderFlink = old.Path, old.Version

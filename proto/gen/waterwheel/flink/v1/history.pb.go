@@ -716,7 +716,7 @@ type Intent_builder struct {
 	ComparedId string
 	// The digest of the statements that keep a consent to a replay.
 	SqlDigest string
-	// Person, Move, Undelete or UndeleteInDoubt.
+	// Person, Move, Undelete, UndeleteInDoubt or Recover.
 	By string
 	// Who gave the command. Empty: not known.
 	Who string
