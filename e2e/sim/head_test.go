@@ -212,3 +212,28 @@ func TestAJobKeepsItsStateUntilTheChoiceOfAFailoverHasSaved(t *testing.T) {
 		}
 	}).check(t)
 }
+
+func TestAJobWhoseOwnStateIsGoneSaysWhyItsRestartHasFailed(t *testing.T) {
+	t.Parallel()
+	play(t, func(*flink.Spec) {}, func(s *scenario) {
+		withOperator := s.oldSavepoint()
+		s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.DropsState); spec.AllowNonRestoredState = true })
+		s.wait(2 * settle)
+		s.edit(func(spec *flink.Spec) { spec.AllowNonRestoredState = false })
+		s.wait(2 * settle)
+		s.succeeds("suspend clicks --wait")
+		s.storage.Lose(slices.DeleteFunc(s.filesOfAllUIDs(), func(f sim.File) bool { return f.Path == withOperator }))
+		s.run("resume clicks")
+		s.wait(2 * settle)
+		s.says("The snapshot to start from is not there")
+
+		s.run("restart clicks --from %s", withOperator)
+		s.wait(2 * settle)
+		s.says("has state of an operator that the new program lacks")
+		s.says("But the job's own snapshot")
+
+		s.edit(func(spec *flink.Spec) { spec.AllowNonRestoredState = true })
+		s.run("restart clicks --from %s", withOperator)
+		s.runsClass(sim.DropsState)
+	}).check(t)
+}

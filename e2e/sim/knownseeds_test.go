@@ -288,6 +288,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3661929926),
 		// A cluster is lost while it stops a run that had started empty, and has saved nothing.
 		drawMix(3661931876),
+		// A cluster without a fence deletes the job's state, and the version that is left cannot take the snapshot that a restart names.
+		drawMix(1975043016),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

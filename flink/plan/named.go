@@ -82,12 +82,31 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 // refuseMissing stops a job whose snapshot is gone, or not known. If it was on its way back from a refused restart, the cause of
 // that refusal and the ways to allow it stay, followed by noWayBack: they are what the person needs.
 func (p *ledger) refuseMissing(missing, noWayBack flink.Explanation) {
-	before := p.m.Refused
-	if followsRefusedRestart := p.refused() && !before.Ended.IsZero() && !before.needsSnapshot(); !followsRefusedRestart {
+	if !p.followsRefusedRestart() {
 		p.refuse(nil, "SnapshotMissing", missing)
 		return
 	}
-	p.refuse(nil, "SnapshotMissing", advisingAnySnapshot(followedBy(before.explained(p.order), noWayBack)))
+	p.refuseWayBack(nil, advisingAnySnapshot(noWayBack))
+}
+
+// refuseFailedStart refuses the order of a run that could not start. If only Flink has found that the job cannot come back from a
+// refused restart, the cause of that refusal stays, as in refuseMissing.
+func (p *ledger) refuseFailedStart(c *RunRecord, failed flink.Explanation) {
+	lacksSnapshot := c.Intended != "" && failure.ClassifyCause(c.End.Cause, failure.AtRestore).OfSnapshot()
+	if lacksSnapshot && p.followsRefusedRestart() {
+		p.refuseWayBack(c, followedBy(ownWords(ownSnapshotUnread, c.Intended), p.otherSnapshot(c)))
+		return
+	}
+	p.refuse(c, "StartFailed", followedBy(failed, p.wayToState(c)))
+}
+
+func (p *facts) followsRefusedRestart() bool {
+	return p.refused() && !p.m.Refused.Ended.IsZero() && !p.m.Refused.needsSnapshot()
+}
+
+func (p *ledger) refuseWayBack(r *RunRecord, noWayBack flink.Explanation) {
+	before := p.m.Refused
+	p.refuse(r, "SnapshotMissing", followedBy(before.explained(p.order), noWayBack))
 	p.m.Refused.Ended = before.Ended
 	p.m.Refused.Change = before.Change
 	p.m.Refused.Verdict = before.Verdict

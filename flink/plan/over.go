@@ -142,7 +142,7 @@ func countTheFailure(p *pass, c *RunRecord) *Plan {
 	if !p.refused() || p.goesOn() {
 		p.countFailure(c)
 	} else if p.returnLacksSnapshot(c) { // no version can start then, so that matters more than the fault of the order
-		p.refuse(c, "StartFailed", followedBy(ofCause(*c.End.Cause, failure.AtRestore, c.Spec), p.wayToState(c)))
+		p.refuseFailedStart(c, ofCause(*c.End.Cause, failure.AtRestore, c.Spec))
 	}
 	return nil
 }
@@ -189,7 +189,7 @@ func (p *ledger) countFailure(c *RunRecord) bool {
 		return true
 	}
 	if v.Kind == failure.Permanent && !(c.Good && v.OfStorage()) {
-		p.refuse(c, "StartFailed", followedBy(ofCause(*e.Cause, failure.AtRestore, p.order.Spec), p.wayToState(c)))
+		p.refuseFailedStart(c, ofCause(*e.Cause, failure.AtRestore, p.order.Spec))
 		p.m.Refused.Misfit = refusesState && !p.unsettled(c) // as after a rollback, there is no last good version to return to
 		if v.Outside() {
 			p.retryLater()

@@ -108,6 +108,7 @@ const (
 	twoDoNotFit        = "there is no memory for two runs: the next one needs %s, and %s is free"
 	noSecondTry        = "it could not start before, and another try would stop the job first"
 	ownSnapshotIsGone  = "But the job's own snapshot is gone"
+	ownSnapshotUnread  = "But the job's own snapshot %s cannot be read"
 	noWayBackSince     = "There is no way back"
 	recordLost         = "the agent lost its record of this job and found nothing running"
 )
