@@ -290,6 +290,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3661931876),
 		// A cluster without a fence deletes the job's state, and the version that is left cannot take the snapshot that a restart names.
 		drawMix(1975043016),
+		// The backup has a move whose target was replaced since, and an edit is lost with that target.
+		drawMix(3472121441),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

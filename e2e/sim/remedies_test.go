@@ -18,7 +18,7 @@ var (
 	likeliest   = regexp.MustCompile(`(?:for good, continue from|likeliest first:) (\S+:/\S+)`)
 	lastSeen    = regexp.MustCompile(`the last one seen is (\S+:/\S+)`)
 	// Giving up the job, a request or all state is no way out, and nor is a command with a blank that the user cannot fill.
-	noRemedy = regexp.MustCompile(`^delete |^withdraw |--empty|PATH|CLUSTER`)
+	noRemedy = regexp.MustCompile(`^delete |^withdraw |--empty|PATH|CLUSTER|GENERATION`)
 )
 
 // remedies are the commands that a text advises, filled in as a user would.
@@ -36,7 +36,11 @@ func (s *scenario) remedies(text string) (lines []string) {
 		path = strings.TrimRight(named[1], ".,")
 		s.judgeAdvised(path)
 	}
-	fill := strings.NewReplacer("PATH", path, "CLUSTER", s.spareCluster(), "GENERATION", fmt.Sprint(s.goodGeneration))
+	generation := fmt.Sprint(s.goodGeneration)
+	if isLostByRestore := s.wasRestored && s.goodGeneration > s.job.GetMetadata().GetGeneration(); isLostByRestore {
+		generation = "GENERATION" // `history` does not list it
+	}
+	fill := strings.NewReplacer("PATH", path, "CLUSTER", s.spareCluster(), "GENERATION", generation)
 	for _, m := range command.FindAllStringSubmatch(text, -1) {
 		line := fill.Replace(m[1])
 		if !strings.Contains(line, " ") {
@@ -128,6 +132,10 @@ func (s *scenario) setBackTo(good flink.Spec, text string) {
 	out, code := s.edit(change)
 	if code != 0 && strings.Contains(out, "wait until it is there") && !wasMoving { // Git has begun a move since the advice
 		s.until(func() bool { return !summary.Moving(s.job.GetStatus()) })
+		_, code = s.edit(change)
+	}
+	if code != 0 && strings.Contains(out, "run `waterwheel move clicks --to CLUSTER`") {
+		s.obey("move clicks --to "+s.spareCluster(), out)
 		_, code = s.edit(change)
 	}
 	if code != 0 {

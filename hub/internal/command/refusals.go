@@ -25,14 +25,20 @@ func (w World) refusal(v Verb) error {
 		return nothingToCancel(j)
 	case w.Stage == Deleting:
 		return deletingConflict()
+	case w.Stage == Stranded: // neither to wait nor to cancel would make it run
+		return &flink.Conflict{Field: "status.move", Want: "over", Have: string(j.Move.Phase), Remedy: leaveRemovedCluster(j.Name)}
 	case w.Stage != HolderRemoved:
 		return movingConflict(j)
 	}
 	remedy := "the cluster is banned: move the job to another"
 	if w.Holder.State == store.ClusterRemoved {
-		remedy = fmt.Sprintf("the job's cluster was removed: run `waterwheel move %s --to CLUSTER`, and the job continues there from its newest snapshot", w.Job.Name)
+		remedy = leaveRemovedCluster(w.Job.Name)
 	}
 	return &flink.Invalid{Faults: []flink.Fault{{Field: "spec.cluster", Value: w.Holder.Name, Remedy: remedy}}}
+}
+
+func leaveRemovedCluster(name string) string {
+	return fmt.Sprintf("the job's cluster was removed: run `waterwheel move %s --to CLUSTER`, and the job continues there from its newest snapshot", name)
 }
 
 func finishedConflict(name string, state flink.JobState) *flink.Conflict {
