@@ -39,8 +39,8 @@ func (e Advance) decide(d *draft) {
 		return
 	}
 	d.carryOutMove(next.read())
-	// An edit that has waited for the end of the move could start the job in the term of a lost cluster, which nothing fences.
-	staysAtSource := !next.IsFailover() && next.Phase == Undoing && d.job.Holder.Term == next.Term
+	// After a move or a canceled failover, an edit could start the job in the term of a lost cluster, which nothing fences.
+	staysAtSource := next.Phase == Undoing && d.job.Holder.Term == next.Term
 	isReplaced := d.clusters[next.From].Replaced && d.holderSaid().LastWords.State != flink.Finished
 	if staysAtSource && isReplaced && d.findUnread("").Has(next.From, TermForgotten) {
 		d.job.Move = new(next.Abort(d.now, next.Why))
@@ -82,6 +82,7 @@ func (d *draft) facts(m Move) Facts {
 		CalledOff:           calledOff(j.History),
 		endedOrigin:         endedByPerson(j.History, sign.Origin),
 		sourceHadRestart:    d.open().Restart.IsOpen() && d.open().Restart.At.Before(m.Began),
+		arrivedEmpty:        d.pendingArrival().Kind == flink.IntentStartEmpty,
 		MayHaveRunElsewhere: m.Phase == Releasing && d.mayHaveRunElsewhere(m.To),
 		ChangesStorage:      m.IsFailover() && !m.Ready && auto.ChangesStorage(j.Job, source.Status, d.history(j.Job)),
 	}

@@ -159,8 +159,11 @@ func (f *Fleet) passToSuccessor(ctx context.Context, view *store.View, removed s
 func (f *Fleet) comeBack(ctx context.Context, r reader, j store.Job, now store.Cluster, had string) {
 	row, _ := f.Store.Status(j.UID)
 	unknown := had != now.UID || command.HolderHas(r, j, row, move.TermForgotten)
-	// A move out of the cluster, such as that of a drain, is undone without the job's record, and brings nothing back.
-	again := j.Move != nil && j.Move.Began.After(now.JoinedAt) && (j.Move.IsFailover() || j.Move.From != had)
+	// A move out of the cluster, such as that of a drain, is undone without the job's record, and brings nothing back. Nor does a
+	// failover that is canceled before the job has a new term.
+	holder, _ := r.Assignment(j.UID)
+	isCalledOff := j.Move != nil && j.Move.Canceled && j.Move.Term == holder.Term
+	again := j.Move != nil && j.Move.Began.After(now.JoinedAt) && (j.Move.IsFailover() && !isCalledOff || j.Move.From != had)
 	needsRescue := unknown && !again && row.LastWords().State != flink.Finished
 	// A move would wait for ever for a removed cluster to say that it does not run the job.
 	isFree := command.Takes(r, j, command.Upkeep) || command.StageOf(r, j, store.StatusRow{}) == command.Stranded
