@@ -192,8 +192,8 @@ func (f *failover) settleArrival(facts Facts) certainty {
 		return f.orChosen(stateIsOwn)
 	}
 	have, state := facts.Target.Inventory, f.newestState(facts)
-	hasSaved := len(retain.Newest(have.Stored)) > 0
-	isFound := slices.Contains(have.Copied, f.request()) && state.doubt == "" && (!flink.IsNothing(state.path) || !hasSaved)
+	hasSavedNothingThatCounts := facts.arrivedEmpty || len(retain.Newest(have.Stored)) == 0
+	isFound := slices.Contains(have.Copied, f.request()) && state.doubt == "" && (!flink.IsNothing(state.path) || hasSavedNothingThatCounts)
 	canGoBack := isFound && !flink.IsNothing(state.path) && have.DamageOf(state.path).IsZero() && !sameSnapshot(state.path, f.Unusable)
 	if facts.ArrivesSuspended {
 		f.Chosen = ""

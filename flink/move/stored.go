@@ -281,6 +281,8 @@ type Facts struct {
 	endedOrigin string
 	// sourceHadRestart is set if the open restart is older than the move, so that a run at the source can have tried it.
 	sourceHadRestart bool
+	// arrivedEmpty is set if the job came to the source without state, as a person had asked, and no run is known since.
+	arrivedEmpty bool
 	// RestartCanWait is set if the job has an open restart, and goes to an agent that keeps it open.
 	RestartCanWait bool
 	// ArrivesSuspended is Suspended for the spec that the job gets at the target.
