@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 )
 
@@ -35,19 +36,31 @@ type OldState struct {
 	Later   LaterRun  `json:",omitzero"` // zero: the job has left no cluster with a run of a later Flink
 }
 
-// LaterRun is the run of a later Flink with which a job left a cluster. The next cluster has no record of it.
+// LaterRun is the last run of a later Flink before a job left a cluster. The next cluster has no record of it.
 type LaterRun struct {
 	Version   string
 	Term, Run int32
 }
 
-// LaterFlinkThatWrote is the version of the later Flink if its run wrote a snapshot; otherwise empty.
+// LaterFlinkThatWrote is the version of the later Flink if one of its runs wrote a snapshot; otherwise empty. Those are all runs
+// after the one that wrote Path, up to Later.
 func (s *OldState) LaterFlinkThatWrote(snapshot string) string {
-	_, part, _ := PartOf(snapshot)
-	if writer := (Stored{Name: part}).Writer(""); s != nil && writer.Term == s.Later.Term && writer.Run == s.Later.Run {
+	if s == nil {
+		return ""
+	}
+	writer, last := placeOfWriter(snapshot), []int32{s.Later.Term, s.Later.Run}
+	isBetween := slices.Compare(placeOfWriter(s.Path), writer) < 0 && slices.Compare(writer, last) < 0
+	if isBetween || slices.Equal(writer, last) {
 		return s.Later.Version
 	}
 	return ""
+}
+
+// placeOfWriter is the term and the number of the run that wrote a snapshot; zeros: its path does not tell.
+func placeOfWriter(snapshot string) []int32 {
+	_, part, _ := PartOf(snapshot)
+	writer := Stored{Name: part}.Writer("")
+	return []int32{writer.Term, writer.Run}
 }
 
 // Condition tells users of a job how to return to the snapshot. Released hubs read the message up to "To return to it", so

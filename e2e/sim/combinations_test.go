@@ -438,3 +438,20 @@ func (s *scenario) arrivesIn(cluster string) {
 		s.t.Errorf("the job is in %s, not in %s", s.holder(), cluster)
 	}
 }
+
+func TestAFailoverSaysWhichFlinkWroteTheStateIfFlink1HasFailedOnItBefore(t *testing.T) {
+	t.Parallel()
+	play(t, func(spec *flink.Spec) { spec.FlinkVersion = "1.20" }, func(s *scenario) {
+		s.edit(func(spec *flink.Spec) {
+			s.setProgram(spec, sim.CrashesLate)
+			spec.FlinkVersion, spec.AllowMajorUpgrade = "2.3", true
+		})
+		s.wait(2 * settle)
+		s.succeeds("rollback clicks")
+		s.wait(10 * time.Second)
+		s.loseTo("south")
+		s.wait(10 * time.Second)
+		s.says("The failover is blocked")
+		s.says("Flink 1.20 cannot read the state of Flink 2.3")
+	}).check(t)
+}

@@ -237,3 +237,49 @@ func TestAJobWhoseOwnStateIsGoneSaysWhyItsRestartHasFailed(t *testing.T) {
 		s.runsClass(sim.DropsState)
 	}).check(t)
 }
+
+func TestAJobWhoseFailoverIsCanceledDoesNotRunInTheTermOfAReplacedCluster(t *testing.T) {
+	t.Parallel()
+	for name, reportsAfter := range map[string]time.Duration{"it reports at once": 0, "it reports after the failover has ended": time.Minute} {
+		t.Run(name, func(t *testing.T) {
+			play(t, func(spec *flink.Spec) { spec.Failover.Mode = flink.FailoverManual }, func(s *scenario) {
+				lost := s.shownRun().Term
+				s.destroy("north")
+				s.wait(time.Minute)
+				s.must(s.world.Invite(s.t.Context(), s.member("north"), true))
+				s.startAgent("north")
+				for i := 0; i < 5000 && !s.connected("north"); i++ {
+					s.wait(time.Millisecond)
+				}
+				s.cutOff("north") // it has joined, and has reported nothing
+				s.wait(time.Minute)
+				s.failOver("south")
+				s.cutOff("south")
+				s.succeeds("move clicks --cancel")
+				s.repair("south")
+				s.wait(reportsAfter)
+				s.repair("north")
+				s.wait(2 * settle)
+				s.runsWithState()
+				if term := s.shownRun().Term; term <= lost {
+					s.t.Errorf("the job is in term %d, which the lost cluster had:\n%s", term, s.story())
+				}
+			}).check(t)
+		})
+	}
+}
+
+func TestAStatelessVersionReturnsAfterTwoFailoversOfAJobThatWasToStartEmpty(t *testing.T) {
+	t.Parallel()
+	play(t, nil, func(s *scenario) {
+		s.succeeds("suspend clicks --wait")
+		s.succeeds("restart clicks --empty")
+		s.setMode(flink.UpgradeStateless)
+		s.loseTo("south")
+		s.deploy(sim.Crashes)
+		s.loseTo("west")
+		s.setState(flink.StateRunning)
+		s.wait(2 * settle)
+		s.says("was rolled back")
+	}).check(t)
+}

@@ -292,6 +292,12 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(1975043016),
 		// The backup has a move whose target was replaced since, and an edit is lost with that target.
 		drawMix(3472121441),
+		// A failover out of a replaced cluster is canceled.
+		drawMix(2536674636),
+		// A stateless job fails over twice, the first time with an open restart without state. Then it fails.
+		drawMix(2536674842),
+		// A cluster is lost after a run of Flink 1 has failed on the state of Flink 2.
+		drawMix(2536673134),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -56,9 +56,15 @@ func (h *handover) noteOldState(d *draft) {
 	j, heard := &d.job, d.said(h.From, h.Term).Status
 	ran, _ := d.history(j.Job)(heard.ObservedGeneration)
 	if old := heard.OldState(); old != nil {
-		if heard.Run > 0 && flink.Newer(ran.FlinkVersion, old.Version) {
+		head := j.History.Head
+		hadHead, _ := d.history(j.Job)(head.Generation)
+		writer := partOf(head.Snapshot).Writer("")
+		switch {
+		case heard.Run > 0 && flink.Newer(ran.FlinkVersion, old.Version):
 			old.Later = flink.LaterRun{Version: ran.FlinkVersion, Term: h.Term, Run: heard.Run}
-		} else if j.OldState != nil && j.OldState.Path == old.Path {
+		case writer.Term == h.Term && flink.Newer(hadHead.FlinkVersion, old.Version): // a run of the earlier Flink has failed since
+			old.Later = flink.LaterRun{Version: hadHead.FlinkVersion, Term: writer.Term, Run: writer.Run}
+		case j.OldState != nil && j.OldState.Path == old.Path:
 			old.Later = j.OldState.Later
 		}
 		j.OldState = old
