@@ -298,6 +298,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(2536674842),
 		// A cluster is lost after a run of Flink 1 has failed on the state of Flink 2.
 		drawMix(2536673134),
+		// An edit fails in a replaced cluster, and only the version that had settled last needs a secret.
+		drawMix(3876802959),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -83,9 +83,8 @@ func (s *scenario) lacksPassword() bool {
 	if s.isLost() {
 		cluster = s.job.GetStatus().GetMove().GetTo()
 	}
-	var ran flink.Spec // an edit can add the secret to the last good program
-	s.oracle.with(func() { ran = s.oracle.started[version(s.good[0])] })
-	return s.password.closed[cluster] && len(s.spec().SecretNames())+len(s.good[0].SecretNames())+len(ran.SecretNames()) > 0
+	settled := s.settledLast() // an edit can add the secret to the last good program
+	return s.password.closed[cluster] && len(s.spec().SecretNames())+len(s.good[0].SecretNames())+len(settled.SecretNames()) > 0
 }
 
 // checkPassword is called when the job runs its newest edit.
