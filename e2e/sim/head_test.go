@@ -283,3 +283,24 @@ func TestAStatelessVersionReturnsAfterTwoFailoversOfAJobThatWasToStartEmpty(t *t
 		s.says("was rolled back")
 	}).check(t)
 }
+
+func TestWhyNamesTheEarlierVersionThatCannotStartInPlaceOfAnEdit(t *testing.T) {
+	t.Parallel()
+	play(t, usePassword, func(s *scenario) {
+		s.succeeds("suspend clicks --wait")
+		s.edit(func(spec *flink.Spec) { spec.Env = nil })
+		s.replace("north")
+		s.wait(time.Minute)
+		s.setState(flink.StateRunning)
+		s.wait(5 * time.Second)
+		s.succeeds("suspend clicks --wait")
+		s.deploy(sim.ChangesType)
+		s.setState(flink.StateRunning)
+		s.wait(10 * time.Minute)
+		s.says("The last edit has failed, and generation 2 does not start in its place")
+		s.says("waterwheel " + setPassword)
+		s.setPassword()
+		s.wait(10 * time.Minute)
+		s.runsWithState()
+	}).check(t)
+}

@@ -1,6 +1,8 @@
 package plan
 
 import (
+	"fmt"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/config"
 	"github.com/waterwheel-io/waterwheel/flink/failure"
@@ -37,6 +39,9 @@ func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanatio
 		last := p.lastTrouble(recovers || st == flink.Failed)
 		e.Why, e.Quote = last.Why, last.Quote
 	}
+	if st == flink.Failing {
+		e.Why = joinWords(p.ofEarlierVersion(), ": ", e.Why)
+	}
 	if c != nil && (st == flink.Failing || st == flink.Failed) {
 		e = p.withRecord(e)
 	}
@@ -44,6 +49,19 @@ func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanatio
 		e.OlderSnapshot, e.OlderFlink = old.Path, old.Version
 	}
 	return e
+}
+
+// ofEarlierVersion says that the starts which fail are not of the job's spec, where a person would look for the cause in vain.
+// It is empty if they are.
+func (p *facts) ofEarlierVersion() string {
+	c := p.m.Current
+	if startsKeepFailing := c != nil && c.End != nil && c.Phase != PhaseProven && p.m.Failures >= maxStarts; !startsKeepFailing {
+		return ""
+	}
+	if replacesEdit := p.refused() && c.Generation < p.order.Generation && flink.NeedsNewRun(c.Spec, p.order.Spec); !replacesEdit {
+		return ""
+	}
+	return fmt.Sprintf(earlierDoesNotStart, c.Generation)
 }
 
 // leavesFailedEdit reports whether the job is on its way back from an edit that failed, and the version before has not failed too.
