@@ -163,6 +163,39 @@ func TestAFailoverKeepsTheStateBesideAStatelessRunThatWasNeverReported(t *testin
 	}).check(t)
 }
 
+// The stateless runs report no snapshot, and have had no time for a checkpoint. So only the head names the job's state.
+func TestAFailoverKeepsTheStateBesideAStatelessVersionThatHasReturned(t *testing.T) {
+	t.Parallel()
+	rescues := map[string]func(*scenario){
+		"a failover":         func(s *scenario) { s.wait(time.Minute); s.failOver("west") },
+		"a replaced cluster": func(s *scenario) { s.join("south", true) },
+	}
+	for name, rescue := range rescues {
+		for _, mode := range []string{"", flink.FailoverManual} {
+			t.Run(fmt.Sprintf("%s, fenced %t", name, mode != ""), func(t *testing.T) {
+				t.Parallel()
+				play(t, func(spec *flink.Spec) { spec.Failover.Mode = mode }, func(s *scenario) {
+					s.setMode(flink.UpgradeStateless)
+					s.wait(2 * settle)
+					s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.Crashes); spec.Cluster = "south" })
+					s.wait(15 * time.Second)
+					s.says("Generation 2 runs again")
+					saved := s.newestPath()
+					s.destroy("south")
+					s.succeeds("suspend clicks")
+					rescue(s)
+					s.wait(4 * settle)
+					s.edit(func(spec *flink.Spec) { s.setProgram(spec, sim.Works); spec.UpgradeMode = flink.UpgradeSavepoint })
+					s.succeeds("resume clicks --wait")
+					if from := s.startedFrom(); from.Path != saved {
+						s.breaks(newestState, "the job has started from %q, want %s", from.Path, saved)
+					}
+				}).check(t)
+			})
+		}
+	}
+}
+
 func TestTheOracleForbidsAdviceOfAnOlderSnapshot(t *testing.T) {
 	t.Parallel()
 	for _, isOlder := range []bool{true, false} {

@@ -300,6 +300,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(2536673134),
 		// An edit fails in a replaced cluster, and only the version that had settled last needs a secret.
 		drawMix(3876802959),
+		// A stateless version returns after a move, and its cluster is replaced. Then the job gets a version with state.
+		drawMix(2892654791),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -1,6 +1,7 @@
 package move
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/waterwheel-io/waterwheel/flink"
@@ -51,13 +52,10 @@ func (d *draft) beginJourney(to, by string, term int32) journey {
 	if history.IsFromBackup(d.job.History, source.Report.Term) {
 		j.Snapshot = ""
 	}
-	head := d.job.History.Head
-	noRunReportsHead := head.Forgone || head.Kind == flink.HeadKnown && source.Report.Status.Run == 0
-	if from := d.unusedArrival(); from != "" {
-		j.Snapshot = from
-	} else if j.Snapshot == "" && noRunReportsHead {
-		j.Snapshot = head.Snapshot
+	if head := d.job.History.Head; head.Forgone || d.headWasKnown() {
+		j.Snapshot = cmp.Or(j.Snapshot, head.Snapshot) // a stateless run reports none
 	}
+	j.Snapshot = cmp.Or(d.unusedArrival(), j.Snapshot)
 	j.enter(Preparing, d.now, "")
 	return j
 }

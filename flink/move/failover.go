@@ -49,6 +49,7 @@ func (d *draft) beginFailover(e FailOver, spec *flink.Spec) {
 	}
 	heard := d.clusters[f.From].Report.LastWords
 	f.Below, f.StopsAt, f.EarlierTerm = d.directory(&f.journey), heard.AsOf, termFoundIn(j.searches(), f.Snapshot)
+	f.HeadWasKnown = d.headWasKnown()
 	if d.unusedArrival() == "" {
 		f.SnapshotAt = heard.Snapshot.CompletedAt
 	}

@@ -78,6 +78,17 @@ func (d *draft) pendingArrival() flink.Intent {
 	return flink.Intent{}
 }
 
+// headWasKnown reports whether the job's head is known, or was so until its holder lost its record.
+func (d *draft) headWasKnown() bool {
+	head, said := d.job.History.Head, d.holderSaid()
+	if !said.RecordLost || said.Forgotten == nil {
+		return head.Kind == flink.HeadKnown
+	}
+	told := said.Forgotten.Head
+	isSameHead := told.Term == head.Term && told.Run == head.Run && told.Snapshot == head.Snapshot
+	return head.Kind == flink.HeadKnown || isSameHead && told.Kind == flink.HeadKnown
+}
+
 // wish is the open restart, for a search in the state storage; zero: there is none.
 func (d *draft) wish() Wish {
 	i, st := d.open().Restart, d.holderSaid().Status

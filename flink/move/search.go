@@ -23,6 +23,8 @@ type search struct {
 	Final       bool      // the snapshot was chosen behind the fence, and no other one of the source may replace it
 	Doubted     string    // the job came with this snapshot, and only a person may choose it
 	StartsEmpty bool      // the job's version is stateless, so it only keeps the snapshot, and waits for no certainty
+	// HeadWasKnown is set if the source knew the job's head when it last had its record. The search ends the doubt of that loss.
+	HeadWasKnown bool
 	// ChoiceGivenIn is the first term that was told to start from a person's choice; 0: none was.
 	ChoiceGivenIn int32
 	// Unusable is the last snapshot that the job could not start from. Missing: it could not be read.
@@ -218,7 +220,8 @@ func (f *failover) newestState(facts Facts) found {
 // it is not, or if the hub knows too little of the run before.
 func (f *failover) keptBesideStatelessRun(facts Facts, newest found) (found, bool) {
 	head, sign := facts.Head, f.sign(facts.Target)
-	isHeadOfTerm := head.Kind == flink.HeadKnown && head.Term == cmp.Or(f.Watched, f.Term)
+	isKnown := head.Kind == flink.HeadKnown || head.Kind == flink.HeadMayBeOlder && f.HeadWasKnown
+	isHeadOfTerm := isKnown && head.Term == cmp.Or(f.Watched, f.Term)
 	isStateless := facts.OrderedStateless && flink.IsNothing(sign.Origin) && f.Wish.From == ""
 	before := sign.Run - 1
 	switch {

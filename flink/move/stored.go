@@ -67,6 +67,7 @@ type Move struct {
 	StartsEmpty                  bool        `json:",omitzero"`  // of a Rescue: its version is stateless, so the job only keeps Snapshot
 	PassedAt                     time.Time   `json:",omitzero"`  // of a Rescue: since when it waits for a list that it can do without
 	ChoiceGivenIn                int32       `json:",omitzero"`  // of a Rescue: the first term that was told to start from Chosen
+	HeadWasKnown                 bool        `json:",omitzero"`  // of a Rescue: the source knew the job's head when it last had its record
 	Missing                      bool        `json:",omitzero"`  // of a Rescue: Unusable could not be read
 	LostTerms                    bool        `json:",omitzero"`  // of a Rescue: the job may have had terms that the hub does not know
 	Watched                      int32       `json:",omitzero"`  // of a Rescue: such a term, whose traces the target reads
@@ -141,7 +142,7 @@ func (m Move) asFailover() *failover {
 		handover: m.handover(), Fences: m.Fences, Storage: m.Storage,
 		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
 		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing, Doubted: m.Doubted,
-		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn, StartsEmpty: m.StartsEmpty, PassedAt: m.PassedAt,
+		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn, StartsEmpty: m.StartsEmpty, PassedAt: m.PassedAt, HeadWasKnown: m.HeadWasKnown,
 	}
 }
 
@@ -153,6 +154,7 @@ func (f *failover) stored() Move {
 	m.Doubted, m.ChoiceGivenIn = f.Doubted, f.ChoiceGivenIn
 	m.Refused = f.Refused
 	m.StartsEmpty = f.StartsEmpty
+	m.HeadWasKnown = f.HeadWasKnown
 	m.PassedAt = f.PassedAt
 	return m
 }
