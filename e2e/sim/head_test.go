@@ -3,6 +3,7 @@ package sim_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -330,10 +331,31 @@ func TestWhyNamesTheEarlierVersionThatCannotStartInPlaceOfAnEdit(t *testing.T) {
 		s.deploy(sim.ChangesType)
 		s.setState(flink.StateRunning)
 		s.wait(10 * time.Minute)
-		s.says("The last edit has failed, and generation 2 does not start in its place")
+		s.says("What fails is generation 2, since generation 8 was refused")
 		s.says("waterwheel " + setPassword)
 		s.setPassword()
 		s.wait(10 * time.Minute)
 		s.runsWithState()
+	}).check(t)
+}
+
+func TestWhyNamesTheRefusalOfAnEditWhileHealingHasStoppedTheVersionBeforeIt(t *testing.T) {
+	t.Parallel()
+	play(t, nil, func(s *scenario) {
+		s.deploy(sim.CrashesWithState)
+		s.wait(3 * time.Second)
+		s.deleteAndUndelete("savepoint") // so the job has no version that has settled
+		s.wait(3 * time.Second)
+		s.deploy(sim.Works)
+		s.wait(6 * time.Minute)
+		s.says("The healing rule same-failure has stopped it")
+		const refusal = "What fails is generation 1, since generation 2 was refused: the new program has no operator for state of the job"
+		s.says(refusal)
+		if message := s.job.GetStatus().GetMessage(); !strings.Contains(message, refusal) {
+			t.Errorf("the status says %q, want %q in it", message, refusal)
+		}
+		s.says("give up that state with spec.allowNonRestoredState")
+		s.edit(func(spec *flink.Spec) { spec.AllowNonRestoredState = true })
+		s.runsClass(sim.Works)
 	}).check(t)
 }

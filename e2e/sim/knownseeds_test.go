@@ -302,6 +302,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3876802959),
 		// A stateless version returns after a move, and its cluster is replaced. Then the job gets a version with state.
 		drawMix(2892654791),
+		// Healing stops the version that runs in place of an edit, and only the refusal of that edit names the way out.
+		drawMix(1921322639),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

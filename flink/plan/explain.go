@@ -39,8 +39,8 @@ func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanatio
 		last := p.lastTrouble(recovers || st == flink.Failed)
 		e.Why, e.Quote = last.Why, last.Quote
 	}
-	if st == flink.Failing {
-		e.Why = joinWords(p.ofEarlierVersion(), ": ", e.Why)
+	if situationSaysWhy := st == flink.Failed && e.Why == ""; !situationSaysWhy {
+		e.Why = joinWords(e.Why, ". ", p.ofRefusedEdit(st))
 	}
 	if c != nil && (st == flink.Failing || st == flink.Failed) {
 		e = p.withRecord(e)
@@ -51,17 +51,20 @@ func (p *facts) explain(st flink.JobState, e flink.Explanation) flink.Explanatio
 	return e
 }
 
-// ofEarlierVersion says that the starts which fail are not of the job's spec, where a person would look for the cause in vain.
-// It is empty if they are.
-func (p *facts) ofEarlierVersion() string {
+// ofRefusedEdit says that the version which keeps a job down is not that of its spec, and why the spec does not run. A person
+// would look into the spec in vain, or apply it again. It is empty for any other job.
+func (p *facts) ofRefusedEdit(st flink.JobState) string {
 	c := p.m.Current
-	if startsKeepFailing := c != nil && c.End != nil && c.Phase != PhaseProven && p.m.Failures >= maxStarts; !startsKeepFailing {
+	if c == nil || c.End == nil || !p.refused() {
 		return ""
 	}
-	if replacesEdit := p.refused() && c.Generation < p.order.Generation && flink.NeedsNewRun(c.Spec, p.order.Spec); !replacesEdit {
+	replacesEdit := c.Generation < p.order.Generation && flink.NeedsNewRun(c.Spec, p.order.Spec)
+	startsKeepFailing := st == flink.Failing && c.Phase != PhaseProven && p.m.Failures >= maxStarts
+	isStoppedToo := st == flink.Failed && p.goesOn()
+	if !replacesEdit || !startsKeepFailing && !isStoppedToo {
 		return ""
 	}
-	return fmt.Sprintf(earlierDoesNotStart, c.Generation)
+	return joinWords(fmt.Sprintf(earlierVersionFails, c.Generation, p.order.Generation), ": ", p.m.Refused.explained(p.order).Why)
 }
 
 // leavesFailedEdit reports whether the job is on its way back from an edit that failed, and the version before has not failed too.

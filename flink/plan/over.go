@@ -242,7 +242,6 @@ func backOff(p *pass, c *RunRecord) *Plan {
 	about := followedBy(p.ofEnd(c), p.setBack(c))
 	about.RetryAt = p.m.RetryAt
 	msg := joinWords(fmt.Sprintf(nextStartsAt, c.Run, p.why(c), clock(p.m.RetryAt), p.m.Failures+1), ". ", p.setBack(c).Detail)
-	msg = joinWords(p.ofEarlierVersion(), ". ", msg)
 	return p.say(BackingOff, st, msg, said{stalled: stalled, requeue: p.m.RetryAt.Sub(p.now), about: about})
 }
 

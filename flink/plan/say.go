@@ -58,6 +58,7 @@ func (p *pass) say(sit Situation, st flink.JobState, msg string, s said) *Plan {
 	}
 	sit, st, s = p.tellEviction(sit, st, s)
 	st, msg, s = p.tellInstability(st, msg, s)
+	msg = joinWords(msg, ". ", p.ofRefusedEdit(st))
 	about := p.explain(st, s.about)
 	detail := msg
 	if msg, about.Detail = report.Advised(msg, p.order.Name, about.Remedies), ""; msg != detail {

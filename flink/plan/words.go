@@ -66,7 +66,7 @@ const (
 	returnWays           = "%sTo continue from before the change, set the spec back and restart the job from the earlier snapshot. A plain restart tries the change again"
 	returnWithoutState   = "To continue without that state, set the spec back with allowNonRestoredState: true. "
 	returnLost           = "it cannot take the newest state: "
-	earlierDoesNotStart  = "The last edit has failed, and generation %d does not start in its place"
+	earlierVersionFails  = "What fails is generation %d, since generation %d was refused"
 	startsFailed         = "%d starts failed"
 	gaveUpRun            = "Gave up run %s: %s"
 	specChangedMeanwhile = "the spec changed before it was ready"
