@@ -124,6 +124,27 @@ func TestAnAcceptedJobWaitsForItsStateIfItsClusterIsLostBeforeItHearsOfIt(t *tes
 	})
 }
 
+// The run that was left behind has a restart count that the restored hub gives out again.
+func TestAnAcceptedJobWaitsForItsStateAlthoughItsClusterHasAnOrphanedRun(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.start("clicks", "north", manual)
+		f.backup()
+		for range 2 {
+			f.run("restart clicks --wait")
+		}
+		f.rest()
+		orphaned := f.lastStart("clicks").Launch.Run
+		f.run("delete job clicks --policy orphan --wait")
+		f.restore()
+		f.follow("recover", "recover accept")
+		f.rest()
+		if started := f.lastStart("clicks").Launch.Run; started != orphaned {
+			f.t.Errorf("run %s has started, although nobody has named a state", started)
+		}
+		f.shows("why clicks", "restart clicks --from")
+	})
+}
+
 func TestAnAcceptedStatelessJobRunsAfterARestart(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.start("clicks", "north", manual, func(s *flink.Spec) { s.UpgradeMode = flink.UpgradeStateless })

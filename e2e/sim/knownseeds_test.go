@@ -304,6 +304,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(2892654791),
 		// Healing stops the version that runs in place of an edit, and only the refusal of that edit names the way out.
 		drawMix(1921322639),
+		// A restored hub gives a job again to the cluster that has an orphaned run of it, and the job has run elsewhere since.
+		drawMix(1157002585),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -19,6 +19,10 @@ func (p *ledger) catchUpOn(i flink.Intent) {
 	if i.ID.Generation > 0 {
 		return
 	}
+	// Its restart count proves nothing: a restored hub gives out counts again that it has lost.
+	if runIsOfEarlierTerm := c != nil && i.IsArrival() && c.Run.Term < i.Term; runIsOfEarlierTerm {
+		return
+	}
 	if c == nil || i.IsArrival() {
 		if p.m.StartedFrom >= restart {
 			p.closeIntent(i, flink.IntentDone)
