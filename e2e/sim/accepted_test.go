@@ -124,15 +124,14 @@ func TestAnAcceptedJobWaitsForItsStateIfItsClusterIsLostBeforeItHearsOfIt(t *tes
 	})
 }
 
-// The run that was left behind has a restart count that the restored hub gives out again.
+// The run that was left behind has a restart count that the restored hub gives out again, to the arrival and then to a restart.
 func TestAnAcceptedJobWaitsForItsStateAlthoughItsClusterHasAnOrphanedRun(t *testing.T) {
 	withFences(t, func(f *fences) {
 		f.start("clicks", "north", manual)
 		f.backup()
-		for range 2 {
-			f.run("restart clicks --wait")
-		}
-		f.rest()
+		f.run("restart clicks --wait")
+		named := f.lastStart("clicks").File.Path
+		f.run("restart clicks --wait")
 		orphaned := f.lastStart("clicks").Launch.Run
 		f.run("delete job clicks --policy orphan --wait")
 		f.restore()
@@ -142,6 +141,12 @@ func TestAnAcceptedJobWaitsForItsStateAlthoughItsClusterHasAnOrphanedRun(t *test
 			f.t.Errorf("run %s has started, although nobody has named a state", started)
 		}
 		f.shows("why clicks", "restart clicks --from")
+		f.mayRunTwice()
+		f.run("restart clicks --from " + named)
+		f.rest()
+		if from := f.lastStart("clicks"); from.Launch.Run == orphaned || from.File.Path != named {
+			f.t.Errorf("run %s is from %s, want a new one from %s", from.Launch.Run, from.File.Path, named)
+		}
 	})
 }
 

@@ -19,12 +19,10 @@ func (p *ledger) catchUpOn(i flink.Intent) {
 	if i.ID.Generation > 0 {
 		return
 	}
-	// Its restart count proves nothing: a restored hub gives out counts again that it has lost.
-	if runIsOfEarlierTerm := c != nil && i.IsArrival() && c.Run.Term < i.Term; runIsOfEarlierTerm {
-		return
-	}
+	// The restart count of such a run proves nothing: a restored hub gives out counts again that it has lost.
+	runIsOfEarlierTerm := c != nil && c.Run.Term < p.order.Term
 	if c == nil || i.IsArrival() {
-		if p.m.StartedFrom >= restart {
+		if p.m.StartedFrom >= restart && !runIsOfEarlierTerm {
 			p.closeIntent(i, flink.IntentDone)
 		}
 		return
@@ -36,7 +34,7 @@ func (p *ledger) catchUpOn(i flink.Intent) {
 	}
 	isDone := p.m.StartedFrom >= restart || c.Restart >= restart && c.hasRun()
 	wasRefused := p.m.Refused != nil || history.WasRefused(p.m.Said.Transitions, c.Run.Run, time.Time{})
-	if isDone && !isAtItsStart {
+	if isDone && !isAtItsStart && !runIsOfEarlierTerm {
 		p.closeIntent(i, flink.IntentDone)
 	} else if wasRefused && p.m.Wanted.Restart == restart {
 		p.endRestart(flink.IntentLeftOpen)
