@@ -306,6 +306,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(1921322639),
 		// A restored hub gives a job again to the cluster that has an orphaned run of it, and the job has run elsewhere since.
 		drawMix(1157002585),
+		// A restored hub failed a job over between the removal of its cluster and the return of the one that had the name since.
+		drawMix(15973274),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -40,9 +40,8 @@ type Members struct {
 	log       *slog.Logger
 	sources   sources // of requests to reattest
 
-	mu        sync.Mutex           // guards those below
-	suspects  map[string]time.Time // clusters whose enrolment was last shown from another site, by uid
-	namesakes map[string]time.Time // clusters whose name last kept another one out, by uid
+	mu       sync.Mutex           // guards suspects
+	suspects map[string]time.Time // clusters whose enrolment was last shown from another site, by uid
 }
 
 // NewMembers gives certificates of the given life to the agents that join. reattests is told the outcome of each request
@@ -54,7 +53,7 @@ func NewMembers(a *Authority, s *store.Store, life time.Duration, reattests func
 
 	return &Members{
 		authority: a, store: s, life: life, count: reattests, log: log,
-		sources: sources{next: map[string]time.Time{}}, suspects: map[string]time.Time{}, namesakes: map[string]time.Time{},
+		sources: sources{next: map[string]time.Time{}}, suspects: map[string]time.Time{},
 	}
 }
 
@@ -165,6 +164,9 @@ func (m *Members) Remove(ctx context.Context, who, name string, force bool, aban
 		c.State, c.Banned, c.RemovedAt = store.ClusterRemoved, true, txn.Now()
 		txn.PutCluster(c)
 		abandon(txn, c.UID)
+		if uid := m.letIn(txn, c); uid != "" {
+			txn.Note(strings.TrimSpace(detail + " lets in " + uid))
+		}
 
 		return nil
 	})

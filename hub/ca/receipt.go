@@ -156,24 +156,9 @@ func (m *Members) readmit(ctx context.Context, r receipt, serial string, notAfte
 			return nil
 		}
 		if other, taken := txn.ClusterByName(r.Name); taken && other.UID != r.UID {
-			m.noteNamesake(other.UID, txn.Now())
-
-			return nil
+			return recordKeptOut(txn, other, r, serial, notAfter)
 		}
-		if other, bound := txn.ClusterBySPIFFEID(r.SPIFFEID); bound && other.UID != r.UID {
-			return nil
-		}
-		if r.SPIFFEID != "" {
-			txn.Bind(r.SPIFFEID, r.UID)
-		}
-		c, _ := txn.Cluster(r.UID)
-		c.SPIFFEID, c.InvitedID = r.SPIFFEID, ""
-		c.Replaced = c.Replaced || c.State == store.ClusterJoined
-		c.UID, c.Name, c.State, c.CreatedAt, c.JoinedAt = r.UID, r.Name, store.ClusterJoined, r.CreatedAt, r.JoinedAt
-		c.SiteUID, c.EnrolmentKey, c.CertSerial, c.CertNotAfter = r.SiteUID, r.EnrolmentKey, serial, notAfter
-		c.Recovery.Unconfirmed = true
-		txn.PutCluster(c)
-		m.log.Info("restoring a cluster that joined after the backup", telemetry.KeyCluster, c.Name, "cluster_uid", c.UID)
+		m.restoreCluster(txn, r, serial, notAfter)
 
 		return nil
 	})
@@ -181,23 +166,20 @@ func (m *Members) readmit(ctx context.Context, r receipt, serial string, notAfte
 	return err
 }
 
-// noteNamesake remembers that a cluster's name keeps another cluster out.
-func (m *Members) noteNamesake(clusterUID string, now time.Time) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.namesakes[clusterUID] = now
-}
-
-// Namesake is what a person has to know of a cluster whose name keeps another one out; "" if there is nothing.
-func (m *Members) Namesake(clusterUID string) string {
-	m.mu.Lock()
-	at, known := m.namesakes[clusterUID]
-	m.mu.Unlock()
-	if !known || time.Since(at) > suspicion {
-		return ""
+// restoreCluster writes the record of a cluster whose name no other one has. The cluster then has to confirm its jobs.
+func (m *Members) restoreCluster(txn *store.Txn, r receipt, serial string, notAfter time.Time) {
+	if other, bound := txn.ClusterBySPIFFEID(r.SPIFFEID); bound && other.UID != r.UID {
+		return
 	}
-	c, _ := m.store.View().Cluster(clusterUID)
-
-	return fmt.Sprintf("Another cluster joined under this name after the backup, and cannot return while this one has the name. "+
-		"To let it in: `waterwheel cluster remove %s --force`", c.Name)
+	if r.SPIFFEID != "" {
+		txn.Bind(r.SPIFFEID, r.UID)
+	}
+	c, _ := txn.Cluster(r.UID)
+	c.SPIFFEID, c.InvitedID = r.SPIFFEID, ""
+	c.Replaced = c.Replaced || c.State == store.ClusterJoined
+	c.UID, c.Name, c.State, c.CreatedAt, c.JoinedAt = r.UID, r.Name, store.ClusterJoined, r.CreatedAt, r.JoinedAt
+	c.SiteUID, c.EnrolmentKey, c.CertSerial, c.CertNotAfter = r.SiteUID, r.EnrolmentKey, serial, notAfter
+	c.Recovery.Unconfirmed = true
+	txn.PutCluster(c)
+	m.log.Info("restoring a cluster that joined after the backup", telemetry.KeyCluster, c.Name, "cluster_uid", c.UID)
 }

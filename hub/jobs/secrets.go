@@ -36,7 +36,7 @@ type sealingReader interface {
 func (s *Service) SealingClusters(r sealingReader, tenant string, withOpen bool) []store.Cluster {
 	all := r.Clusters()
 	return slices.DeleteFunc(slices.Clone(all), func(c store.Cluster) bool {
-		isUsedOpenOne := withOpen && c.Open() && (mayName(all, c, tenant) || len(r.JobNamesOf(c.UID, tenant)) > 0)
+		isUsedOpenOne := withOpen && c.Open() && (command.MayName(all, c, tenant) || len(r.JobNamesOf(c.UID, tenant)) > 0)
 		return command.IsRemoved(c) || s.unserved(c, tenant) != "" || !c.OwnedBy(tenant) && !isUsedOpenOne
 	})
 }

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/waterwheel-io/waterwheel/flink"
-	"github.com/waterwheel-io/waterwheel/hub/internal/command"
 	"github.com/waterwheel-io/waterwheel/hub/store"
 )
 
@@ -44,12 +43,6 @@ func (v tenantView) ClusterByName(name string) (store.Cluster, bool) {
 
 func (v tenantView) Clusters() []store.Cluster {
 	return slices.DeleteFunc(v.clusterReader.Clusters(), func(c store.Cluster) bool { return !c.Serves(v.tenant) })
-}
-
-// mayName reports whether the hub may bring up a cluster in an answer about a tenant's job: it is the tenant's own, or it is open and
-// the tenant has none.
-func mayName(all []store.Cluster, c store.Cluster, tenant string) bool {
-	return c.OwnedBy(tenant) || c.Open() && !slices.ContainsFunc(all, func(o store.Cluster) bool { return o.OwnedBy(tenant) && !command.IsRemoved(o) })
 }
 
 // unserved says that the agent of a cluster would refuse a tenant's job; empty: it would not, or that is not known.

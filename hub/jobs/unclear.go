@@ -66,7 +66,7 @@ func applicable(r clusterReader, have store.Job, want flink.Job) error {
 	for _, c := range clusters {
 		switch {
 		case !c.Awaited():
-		case mayName(clusters, c, want.Tenant):
+		case command.MayName(clusters, c, want.Tenant):
 			return notAwaited(c)
 		case want.Spec.Placed() || c.Serves(want.Tenant):
 			refusal = recovery.Refusal(othersAwaited)
@@ -97,7 +97,7 @@ func describeUnclear(r clusterReader, clusters []store.Cluster, j store.Job) rec
 	u := recovery.Unclear{Tenant: j.Tenant, Name: j.Name, UID: j.UID, Cluster: holder.Name, IsClusterRemoved: command.IsRemoved(holder), Reason: j.Unclear}
 	for _, c := range clusters {
 		_, has := c.Recovery.Unverified[j.UID]
-		if has = has && !command.IsRemoved(c); (has || c.Awaited()) && !mayName(clusters, c, j.Tenant) {
+		if has = has && !command.IsRemoved(c); (has || c.Awaited()) && !command.MayName(clusters, c, j.Tenant) {
 			u.Obstacle = cmp.Or(u.Obstacle, othersAwaited)
 			continue
 		}

@@ -89,6 +89,15 @@ type Cluster struct {
 	SilentSince  time.Time         `json:",omitzero"`  // when its agent was last heard of; zero unless that is long ago
 	Events       []ClusterEvent    `json:",omitempty"` // the newest, in the order of their writes
 	SealingKey   SealingKey        `json:",omitzero"`
+	KeptOut      *KeptOut          `json:",omitempty"` // nil: no other cluster has asked for its name
+}
+
+// KeptOut is a cluster that the backup lacks, and that cannot return while another one has its name.
+type KeptOut struct {
+	Receipt      string // its text, without the signature, which was verified
+	CertSerial   string
+	CertNotAfter time.Time
+	AskedAt      time.Time // when its agent last asked, to the hour
 }
 
 // Recovery is how far a cluster has repaired a hub that lost changes.

@@ -1,6 +1,8 @@
 package command
 
 import (
+	"slices"
+
 	"github.com/waterwheel-io/waterwheel/flink"
 	"github.com/waterwheel-io/waterwheel/flink/move"
 	"github.com/waterwheel-io/waterwheel/hub/store"
@@ -26,6 +28,7 @@ const (
 type Clusters interface {
 	Assignment(jobUID string) (flink.Assignment, bool)
 	Cluster(uid string) (store.Cluster, bool)
+	Clusters() []store.Cluster
 }
 
 // StageOf takes the last report of the job's cluster. Without it, a job that was taken over is Steady.
@@ -74,10 +77,34 @@ func IsRemoved(c store.Cluster) bool { return c.State == store.ClusterRemoved ||
 // Awaited is the first cluster that a change of a job concerns, and that a restored hub waits for. to gets an order too; empty: none.
 func Awaited(r Clusters, j store.Job, to string) (store.Cluster, bool) {
 	a, _ := r.Assignment(j.UID)
+	concerned := []string{a.ClusterUID, to}
 	if j.Moving() {
-		return FirstAwaited(r, a.ClusterUID, to, j.Move.From, j.Move.To)
+		concerned = append(concerned, j.Move.From, j.Move.To)
 	}
-	return FirstAwaited(r, a.ClusterUID, to)
+	if c, ok := FirstAwaited(r, concerned...); ok {
+		return c, true
+	}
+	if holder, _ := r.Cluster(a.ClusterUID); IsRemoved(holder) {
+		return firstAwaitedOf(r.Clusters(), j.Tenant)
+	}
+	return store.Cluster{}, false
+}
+
+// firstAwaitedOf is the first cluster of a tenant that a restored hub waits for. A job may have continued in any of them since the
+// backup, and a removed cluster does not say whether it has left.
+func firstAwaitedOf(all []store.Cluster, tenant string) (store.Cluster, bool) {
+	for _, c := range all {
+		if c.Awaited() && MayName(all, c, tenant) {
+			return c, true
+		}
+	}
+	return store.Cluster{}, false
+}
+
+// MayName reports whether the hub may bring up a cluster in an answer about a tenant's job: it is the tenant's own, or it is open and
+// the tenant has none.
+func MayName(all []store.Cluster, c store.Cluster, tenant string) bool {
+	return c.OwnedBy(tenant) || c.Open() && !slices.ContainsFunc(all, func(o store.Cluster) bool { return o.OwnedBy(tenant) && !IsRemoved(o) })
 }
 
 // FirstAwaited is the first of some clusters that a restored hub waits for.

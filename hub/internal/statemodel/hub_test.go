@@ -40,6 +40,14 @@ func (w *world) Cluster(name string) (store.Cluster, bool) {
 	return store.Cluster{UID: name, Name: name}, true
 }
 
+func (w *world) Clusters() (all []store.Cluster) {
+	for _, name := range clusterNames {
+		c, _ := w.Cluster(name)
+		all = append(all, c)
+	}
+	return all
+}
+
 func (w *world) Status(string) (store.StatusRow, bool) {
 	return w.StatusOf(w.job.Holder.ClusterUID, uid)
 }
