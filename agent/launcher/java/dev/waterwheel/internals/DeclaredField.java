@@ -1,6 +1,7 @@
 package dev.waterwheel.internals;
 
 import java.lang.reflect.Field;
+import org.apache.flink.core.memory.MemoryUtils;
 
 /** A field of Flink or a connector. Where it should be and is not, each access throws {@link Misfit}. */
 public final class DeclaredField extends Member {
@@ -41,6 +42,17 @@ public final class DeclaredField extends Member {
         } catch (IllegalAccessException | IllegalArgumentException e) {
             throw missingIn(target);
         }
+    }
+
+    /** Changes a static final field, which reflection cannot. Code that was compiled before may keep the old value. */
+    public void replaceConstant(Class<?> type, Object value) {
+        Field field = resolve(type);
+        Object old = get(type); // this initializes the class, which would otherwise set the field later
+        if (old == null || !field.getType().isInstance(value)) {
+            throw missingIn(type);
+        }
+        MemoryUtils.UNSAFE.putObjectVolatile(
+                MemoryUtils.UNSAFE.staticFieldBase(field), MemoryUtils.UNSAFE.staticFieldOffset(field), value);
     }
 
     /** Throws unless the objects of a class have the field. */

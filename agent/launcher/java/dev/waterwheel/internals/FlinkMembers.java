@@ -27,6 +27,8 @@ public final class FlinkMembers {
     private static final Owners SUBMITTED_STREAM_GRAPH = flink().since("2.0", STREAMING + "graph.StreamGraph");
     public static final DeclaredField EXECUTORS = ENVIRONMENT.field("executorServiceLoader", START);
     public static final DeclaredField CONTEXT_ENVIRONMENT = ENVIRONMENT.field("contextEnvironmentFactory", START);
+    public static final DeclaredField THREAD_ENVIRONMENT =
+            ENVIRONMENT.field("threadLocalContextEnvironmentFactory", START);
     public static final DeclaredField SUBMITTED_JOBS = EXECUTOR_LOADER.field("submittedJobIds", START);
     public static final DeclaredField GATEWAY = EXECUTOR_LOADER.field("dispatcherGateway", START);
     public static final DeclaredMethod REQUEST_JOB = DISPATCHER_GATEWAY.method("requestJob(JobID, Duration)", START);

@@ -5,6 +5,7 @@ import dev.waterwheel.internals.Fit;
 import dev.waterwheel.launcher.cluster.Cluster;
 import dev.waterwheel.launcher.connectors.Connector;
 import dev.waterwheel.launcher.connectors.Connectors;
+import dev.waterwheel.launcher.program.InheritedEnvironment;
 import dev.waterwheel.launcher.session.FencedSession;
 import org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ public final class JobManager {
     private JobManager() {}
 
     public static void main(String[] args) {
+        InheritedEnvironment.install();
         Connectors.ALL.forEach(Connector::prepareProcess);
         if ("off".equals(System.getProperty("waterwheel.fence"))) {
             Cluster.unfenced = "SwitchedOff";

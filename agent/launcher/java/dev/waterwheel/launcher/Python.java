@@ -3,7 +3,6 @@ package dev.waterwheel.launcher;
 import static dev.waterwheel.internals.FlinkMembers.RUN_PYTHON;
 
 import dev.waterwheel.launcher.cluster.Cluster;
-import dev.waterwheel.launcher.program.Environment;
 import dev.waterwheel.launcher.program.JavaText;
 import dev.waterwheel.launcher.program.UserCode;
 import dev.waterwheel.launcher.tool.Answer;
@@ -35,17 +34,7 @@ public final class Python {
 
     private Python() {}
 
-    /** Python asks for its environment from another thread, and each call of a tool until then would have cleared it. */
     public static void main(String[] args) throws Throwable {
-        Thread keeper = Environment.keep();
-        try {
-            runProgram(args);
-        } finally {
-            keeper.interrupt();
-        }
-    }
-
-    private static void runProgram(String[] args) throws Throwable {
         Path work = Files.createTempDirectory("waterwheel-python");
         Path runner = work.resolve(RUNNER);
         Path failure = work.resolve("failure.json");
