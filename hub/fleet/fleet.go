@@ -109,7 +109,6 @@ func (f *Fleet) failed(what string, j store.Job, err error) {
 
 // reader is a view, or a write under way.
 type reader interface {
-	Clusters() []store.Cluster
 	command.Clusters
 	ClusterByName(name string) (store.Cluster, bool)
 	JobsOf(clusterUID string) []string
