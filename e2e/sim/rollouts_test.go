@@ -217,6 +217,27 @@ func TestARolloutAcrossAFleet(t *testing.T) {
 	})
 }
 
+// On its way back to the old image, a job looks stopped for a moment, and then refused. The hub looks every 5 s.
+func TestAHaltedRolloutSendsTheSameEventsWheneverTheHubLooks(t *testing.T) {
+	for delay := time.Duration(0); delay < 5*time.Second; delay += 700 * time.Millisecond {
+		t.Run(delay.String(), func(t *testing.T) {
+			withReceiver(t, func(all *fleet, r *receiver) {
+				f := withImages(all)
+				f.join("north", "default")
+				f.applies(sized(all, "default/clicks", "north", settlesAsByDefault), cli.ExitOK)
+				f.rest()
+				f.offer(sim.ImageThatCrashes)
+				r.create("all", "")
+				sleep(delay)
+				f.shows("rollout restart -A --outdated --yes")
+				f.answers("", "rollout status -A --wait", cli.ExitError, "halted")
+				f.have("flink:old", "clicks")
+				r.got("all", "rollout.started  test", "rollout.halted job/clicks")
+			})
+		})
+	}
+}
+
 func TestARolloutSkipsAndListsWhatItCannotRestart(t *testing.T) {
 	withOldJobs(t, "fine resting refused", func(f *fences) {
 		f.join("south", "default")

@@ -16,7 +16,7 @@ type news struct {
 	events  []store.Event
 }
 
-// look compares the jobs and clusters of a tenant with its notices.
+// look compares the jobs and clusters of a tenant with its notices. The caller holds s.looking.
 func (s *Service) look(tenant string) news {
 	view := s.deps.Store.View()
 	at := moment{now: time.Now(), hubStart: s.started, clusterName: func(uid string) string {
@@ -32,6 +32,8 @@ func (s *Service) look(tenant string) news {
 		}
 		delete(told, uid)
 	}
+	last, seen := s.sightings[tenant], sightings{}
+	isAllPast := len(view.WebhooksOf(tenant)) == 0 // the first webhook is not told of what began before it
 	var ofJobs []store.Event
 	holders := map[string]string{} // names by uid
 	for j := range view.EachJob(tenant) {
@@ -39,9 +41,17 @@ func (s *Service) look(tenant string) news {
 		if _, known := holders[a.ClusterUID]; !known {
 			holders[a.ClusterUID] = at.clusterName(a.ClusterUID)
 		}
-		next, events := jobEvents(told[j.UID], jobFacts{j, summary(j), holders[a.ClusterUID]}, at)
+		facts := jobFacts{j, summary(j), holders[a.ClusterUID]}
+		if facts.Reason != "" && !isAllPast {
+			seen[j.UID] = sighted(last[j.UID], facts.Summary, at.now)
+			facts.Summary = seen[j.UID].confirmed(facts.Summary, at.now)
+		}
+		next, events := jobEvents(told[j.UID], facts, at)
 		note(j.UID, next)
 		ofJobs = append(ofJobs, events...)
+	}
+	if s.sightings[tenant] = seen; len(seen) == 0 {
+		delete(s.sightings, tenant)
 	}
 	for uid, slots := range s.deps.Store.SlotsOfDeletedJobs(&view, tenant) {
 		if d, _ := view.DeletedJob(uid); len(slots) > 0 {

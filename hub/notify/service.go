@@ -44,8 +44,9 @@ type Service struct {
 	sender  *sender
 	started time.Time
 
-	looking          sync.Mutex // held from a look at a tenant until it is saved
-	sending, testing sync.Map   // ids of webhooks
+	looking          sync.Mutex           // held from a look at a tenant until it is saved
+	sightings        map[string]sightings // by tenant; guarded by looking
+	sending, testing sync.Map             // ids of webhooks
 
 	events, attempts *prometheus.CounterVec
 }
@@ -57,7 +58,7 @@ func New(cfg Config, deps Deps) (*Service, error) {
 		return nil, err
 	}
 	s := &Service{
-		deps: deps, sender: sender, started: time.Now(),
+		deps: deps, sender: sender, started: time.Now(), sightings: map[string]sightings{},
 		events: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "waterwheel_hub_webhook_events_total", Help: "Events of tenants that have a webhook, by type.",
 		}, []string{"type"}),
