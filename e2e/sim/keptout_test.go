@@ -74,3 +74,27 @@ func TestAJobOfARemovedClusterWaitsForTheClustersThatMayHaveIt(t *testing.T) {
 		})
 	}
 }
+
+func TestAJobOfARemovedClusterWaitsForAnOpenClusterWithoutNamingIt(t *testing.T) {
+	withFences(t, func(f *fences) {
+		f.start("clicks", "north", manual)
+		f.join("own", "default")
+		f.removesNorth()
+		f.backup()
+		f.run("move clicks --to south")
+		f.rest()
+
+		f.link("south").Cut()
+		f.restore()
+		f.refused("move clicks --to own --wait=false", "not all clusters have confirmed their jobs")
+f.shows("why clicks", "not all clusters have confirmed their jobs", "!south")
+		f.shows("recover", "recover skip south")
+
+		f.link("south").Heal()
+		f.settled()
+		f.runsIn("clicks", "south")
+		f.run("move clicks --to own")
+		f.rest()
+		f.runsIn("clicks", "own")
+	})
+}

@@ -21,10 +21,18 @@ func changeable(r clusterReader, j store.Job, to string) error {
 	if j.Unclear != "" {
 		return recovery.Refusal(unclearJob(r, j).Message())
 	}
-	if c, ok := command.Awaited(r, j, to); ok {
-		return recovery.Refusal(recovery.Awaited(c.Name))
+	return awaiting(command.Awaited(r, j, to))
+}
+
+// awaiting is the refusal for what command.Awaited returns.
+func awaiting(cluster string, waits bool) error {
+	switch {
+	case !waits:
+		return nil
+	case cluster == "":
+		return recovery.Refusal(othersAwaited)
 	}
-	return nil
+	return recovery.Refusal(recovery.Awaited(cluster))
 }
 
 // RestoreFacts is Blocked as data; nil: the job can be changed.
@@ -37,10 +45,14 @@ func RestoreFacts(view *store.View, j store.Job) *report.Restore {
 		}
 		return &report.Restore{Unclear: string(u.Reason), Missing: u.Reason == recovery.Missing, Why: why, Remedies: u.Remedies()}
 	}
-	if c, ok := command.Awaited(view, j, ""); ok {
-		return &report.Restore{Why: recovery.WaitsFor(c.Name), Remedies: []flink.Remedy{{Kind: flink.RemedySkipCluster, Target: c.Name}}}
+	cluster, waits := command.Awaited(view, j, "")
+	switch {
+	case !waits:
+		return nil
+	case cluster == "":
+		return &report.Restore{Why: othersAwaited}
 	}
-	return nil
+	return &report.Restore{Why: recovery.WaitsFor(cluster), Remedies: []flink.Remedy{{Kind: flink.RemedySkipCluster, Target: cluster}}}
 }
 
 // notAwaited refuses a change of a cluster that the hub waits for.
@@ -52,8 +64,7 @@ func notAwaited(c store.Cluster) error {
 }
 
 // applicable is changeable for a spec that is applied; have is zero for a new job. A cluster that the hub waits for may have a job
-// with that name, which would then run twice. So a new job waits for the clusters that serve its tenant, and with spec.placement
-// for all.
+// with that name, which would then run twice.
 func applicable(r clusterReader, have store.Job, want flink.Job) error {
 	if have.UID != "" {
 		return changeable(r, have, "")
@@ -61,18 +72,7 @@ func applicable(r clusterReader, have store.Job, want flink.Job) error {
 	if named, _ := seenBy(r, want.Tenant).ClusterByName(want.Spec.Cluster); named.Awaited() {
 		return notAwaited(named)
 	}
-	clusters := r.Clusters()
-	var refusal error
-	for _, c := range clusters {
-		switch {
-		case !c.Awaited():
-		case command.MayName(clusters, c, want.Tenant):
-			return notAwaited(c)
-		case want.Spec.Placed() || c.Serves(want.Tenant):
-			refusal = recovery.Refusal(othersAwaited)
-		}
-	}
-	return refusal
+	return awaiting(command.AwaitedAnywhere(r.Clusters(), want))
 }
 
 // othersAwaited stands for a cluster that is not the tenant's by the backup. It may have become so since.

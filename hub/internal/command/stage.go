@@ -74,31 +74,35 @@ func MovesTo(j store.Job, clusterUID string) bool { return j.Moving() && j.Move.
 // IsRemoved reports whether a cluster will never answer again.
 func IsRemoved(c store.Cluster) bool { return c.State == store.ClusterRemoved || c.Banned }
 
-// Awaited is the first cluster that a change of a job concerns, and that a restored hub waits for. to gets an order too; empty: none.
-func Awaited(r Clusters, j store.Job, to string) (store.Cluster, bool) {
+// Awaited reports whether a restored hub waits for a cluster that a change of a job concerns. to gets an order too; empty: none.
+// The cluster's name is empty if an answer about the job may not have it.
+func Awaited(r Clusters, j store.Job, to string) (name string, waits bool) {
 	a, _ := r.Assignment(j.UID)
 	concerned := []string{a.ClusterUID, to}
 	if j.Moving() {
 		concerned = append(concerned, j.Move.From, j.Move.To)
 	}
 	if c, ok := FirstAwaited(r, concerned...); ok {
-		return c, true
+		return c.Name, true
 	}
-	if holder, _ := r.Cluster(a.ClusterUID); IsRemoved(holder) {
-		return firstAwaitedOf(r.Clusters(), j.Tenant)
+	if holder, _ := r.Cluster(a.ClusterUID); IsRemoved(holder) { // it does not say whether the job has left since the backup
+		return AwaitedAnywhere(r.Clusters(), j.Job)
 	}
-	return store.Cluster{}, false
+	return "", false
 }
 
-// firstAwaitedOf is the first cluster of a tenant that a restored hub waits for. A job may have continued in any of them since the
-// backup, and a removed cluster does not say whether it has left.
-func firstAwaitedOf(all []store.Cluster, tenant string) (store.Cluster, bool) {
+// AwaitedAnywhere is Awaited for a job that may be in any cluster that serves its tenant, and with spec.placement in any at all.
+func AwaitedAnywhere(all []store.Cluster, j flink.Job) (name string, waits bool) {
 	for _, c := range all {
-		if c.Awaited() && MayName(all, c, tenant) {
-			return c, true
+		switch {
+		case !c.Awaited():
+		case MayName(all, c, j.Tenant):
+			return c.Name, true
+		case j.Spec.Placed() || c.Serves(j.Tenant):
+			waits = true
 		}
 	}
-	return store.Cluster{}, false
+	return "", waits
 }
 
 // MayName reports whether the hub may bring up a cluster in an answer about a tenant's job: it is the tenant's own, or it is open and
