@@ -87,7 +87,7 @@ func TestAJobOfARemovedClusterWaitsForAnOpenClusterWithoutNamingIt(t *testing.T)
 		f.link("south").Cut()
 		f.restore()
 		f.refused("move clicks --to own --wait=false", "not all clusters have confirmed their jobs")
-f.shows("why clicks", "not all clusters have confirmed their jobs", "!south")
+		f.shows("why clicks", "not all clusters have confirmed their jobs", "!south")
 		f.shows("recover", "recover skip south")
 
 		f.link("south").Heal()
