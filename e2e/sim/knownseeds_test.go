@@ -308,6 +308,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(1157002585),
 		// A restored hub failed a job over between the removal of its cluster and the return of the one that had the name since.
 		drawMix(15973274),
+		// A job with an open consent moves to a cluster that the hub has not heard from since its start.
+		drawMix(3146499247),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -89,3 +89,21 @@ func TestOnlyTheAnswerToItsRefusalOpensARestartAnew(t *testing.T) {
 		t.Error("it was opened after another edit had run")
 	}
 }
+
+func TestTheHubsConsentReplacesOneThatTheAgentHasDerived(t *testing.T) {
+	atHub, derived := history.Follow(flink.History{}, allowing(2, compared)), history.Follow(flink.History{}, allowing(3, compared))
+	consent := history.OpenIn(atHub).Consent
+	for name, c := range map[string]struct {
+		told flink.History
+		want flink.IntentID
+	}{
+		"an open one":          {atHub, consent.ID},
+		"a withdrawn one":      {history.Close(atHub, consent, flink.IntentWithdrawn, noon), flink.IntentID{}},
+		"one to another value": {history.Follow(flink.History{}, allowing(2, "ba9876543210")), flink.IntentID{Generation: 3}},
+	} {
+		h := history.OfOrder(derived, flink.Order{History: history.ForOrder(c.told)}, true, noon)
+		if open := history.OpenIn(h).Consent.ID; open != c.want {
+			t.Errorf("the hub tells of %s: %v is open, want %v", name, open, c.want)
+		}
+	}
+}

@@ -16,7 +16,7 @@ import (
 // that a released order names is taken for an arrival.
 func OfOrder(h flink.History, o flink.Order, hasState bool, now time.Time) flink.History {
 	if o.History != nil {
-		return Merge(h, flink.History{Versions: o.History.Versions, Intents: o.History.Intents})
+		return Merge(withoutDerivedConsent(h, *o.History), flink.History{Versions: o.History.Versions, Intents: o.History.Intents})
 	}
 	asks := o.RestartFrom != "" || o.Unsaved
 	if open := OpenIn(h).Restart; !asks || open.ID.Restart != o.Restart {
@@ -30,6 +30,16 @@ func OfOrder(h flink.History, o flink.Order, hasState bool, now time.Time) flink
 		i.By, i.Term = flink.IntentByMove, o.Term
 	}
 	return With(h, i)
+}
+
+// withoutDerivedConsent drops an open consent that the agent has derived from an order without a history, once the hub tells its own
+// record of that value. A hub also writes such an order for an agent that it has not heard from since its start.
+func withoutDerivedConsent(h, told flink.History) flink.History {
+	h.Intents = slices.DeleteFunc(slices.Clone(h.Intents), func(own flink.Intent) bool {
+		isTold := slices.ContainsFunc(told.Intents, func(i flink.Intent) bool { return i.IsConsent() && i.Change == own.Change })
+		return own.IsConsent() && own.IsOpen() && isTold && Find(told, own.ID).ID.IsZero()
+	})
+	return h
 }
 
 // ArrivesWithoutHead reports whether an order gives a job to a cluster and brings no state. Release 1.0 does so with a stateless job.

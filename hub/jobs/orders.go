@@ -25,13 +25,17 @@ func (s *Service) saveOrder(t *store.Txn, j flink.Job, a flink.Assignment) error
 	if j.Spec.Cluster == "" {
 		j.Spec.Cluster = clusterName(t, a.ClusterUID) // an agent gets no job without
 	}
+	keepsHistories, isKnown := s.offers(a.ClusterUID, j.UID, feed.Histories)
+	if !isKnown && history.IsSpent(j.History, j.Spec.StateChange) { // the order has no history to say so
+		j.Spec.StateChange = flink.StateChange{}
+	}
 	saved, _ := t.Job(j.UID)
 	cluster, _ := t.Cluster(a.ClusterUID)
 	order := flink.OrderFor(t.JobIn(cluster, store.Job{Job: j, SecretsChosen: saved.SecretsChosen}), a)
 	if tenant, _ := t.Tenant(j.Tenant); !j.Deleting {
 		order.TenantRules = tenant.HealingRules
 	}
-	if has, known := s.offers(a.ClusterUID, j.UID, feed.Histories); has && known && !j.Deleting {
+	if keepsHistories && isKnown && !j.Deleting {
 		order.History = history.ForOrder(j.History)
 	}
 	s.annotateFailover(t, a.ClusterUID, &order, j.Spec.Failover)
