@@ -22,7 +22,8 @@ var parts = []part{
 	// It counts its pairs over all its jobs, so it cannot be cut.
 	{name: "host-pairs", on: newest, limit: 90 * time.Minute, proves: "Each trait of a job meets each event, and all tables stay right"},
 
-	{name: "test", calls: []string{"test"}, proves: "`make test` passes"},
+	// In a new clone it also downloads its tools, and compiles all packages and linters.
+	{name: "test", calls: []string{"test"}, limit: time.Hour, proves: "`make test` passes"},
 	{name: "packages", proves: "The tests of the packages pass at full length, in a drawn order, with the race detector and a real API server"},
 	{name: "race", proves: "The packages in which goroutines meet have no data race"},
 	{name: "java", on: oldestAndNewest, proves: "All tests of the launcher and the SQL runner pass"},
