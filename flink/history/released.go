@@ -36,8 +36,9 @@ func OfOrder(h flink.History, o flink.Order, hasState bool, now time.Time) flink
 // record of that value. A hub also writes such an order for an agent that it has not heard from since its start.
 func withoutDerivedConsent(h, told flink.History) flink.History {
 	h.Intents = slices.DeleteFunc(slices.Clone(h.Intents), func(own flink.Intent) bool {
-		isTold := slices.ContainsFunc(told.Intents, func(i flink.Intent) bool { return i.IsConsent() && i.Change == own.Change })
-		return own.IsConsent() && own.IsOpen() && isTold && Find(told, own.ID).ID.IsZero()
+		isDerived := own.IsConsent() && Find(told, own.ID).ID.IsZero()
+		hubHasItsValue := slices.ContainsFunc(told.Intents, func(i flink.Intent) bool { return i.IsConsent() && i.Change == own.Change })
+		return own.IsOpen() && isDerived && hubHasItsValue
 	})
 	return h
 }
