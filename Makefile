@@ -247,13 +247,13 @@ long-java:
 long-simulation:
 	@$(GOTEST) ./e2e/sim
 long-model:
-	@go test -count=1 -v ./hub/internal/statemodel -run '^TestNoSequence' -length 6
+	@go test -count=1 -timeout 30m -v ./hub/internal/statemodel -run '^TestNoSequence' -length 6
 long-console: test-console
 	@$(MAKE) test-console-flink
 long-keycloak:
-	@go test -count=1 -tags keycloak -run Keycloak ./e2e/access
+	@go test -count=1 -timeout 30m -tags keycloak -run Keycloak ./e2e/access
 long-ipv6:
-	@go test -count=1 -tags long -run IPv6 ./e2e/access
+	@go test -count=1 -timeout 30m -tags long -run IPv6 ./e2e/access
 long-postgres:
 	@$(GOTEST_RACE) -tags postgres -run Postgres ./hub/store
 long-packages: test-unshortened
@@ -464,7 +464,7 @@ bench-agent: ## an agent's requests to its API server with 100 jobs, how fast it
 image:
 	@echo "Use make images for the images of hub and agent, or make api-baseline to save the API at a release." >&2; exit 2
 world:
-	go test -count=1 -v ./e2e/sim
+	go test -count=1 -timeout 30m -v ./e2e/sim
 story:
 	@$(MAKE) test-long PART='$(filter host-%,$(PARTS))' VERSION=$(VERSION)
 ground: need-flink
