@@ -243,9 +243,9 @@ long-slow-writes:
 long-race: test-race
 long-java:
 	@$(STEPS) $(patsubst %,'test-java VERSION=%',$(LONG_VERSIONS))
-# The race detector would make its simulated hours take too long.
+# The race detector would make its simulated hours take too long. It is one package, so it names each test that ends.
 long-simulation:
-	@$(GOTEST) ./e2e/sim
+	@GOTESTSUM_FORMAT=testname $(GOTEST) -timeout 50m ./e2e/sim
 long-model:
 	@go test -count=1 -timeout 30m -v ./hub/internal/statemodel -run '^TestNoSequence' -length 6
 long-console: test-console

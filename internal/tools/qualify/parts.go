@@ -15,7 +15,8 @@ var parts = []part{
 		name: "seeds", calls: []string{"seeds SEED=" + seedMark}, shards: 10, each: "COUNT=500",
 		proves: "5,000 drawn runs of the simulation keep its rules, with fences, restored hubs and clusters that are lost in a move",
 	},
-	{name: "simulation", proves: "Each scenario of the simulation passes at its full length"},
+	// It keeps two cores busy for a quarter of an hour, and for twice as long if they are slow.
+	{name: "simulation", limit: time.Hour, proves: "Each scenario of the simulation passes at its full length"},
 	{name: "explore", shards: 4, each: "COUNT=500", proves: "The properties of the decisions hold for new drawn inputs"},
 	{name: "oracle", shards: 3, each: "COUNT=100", proves: "300 drawn edits of SQL give the tables that the check promised, also from the oldest Flink to the newest"},
 	{name: "host-replays", on: oldestAndNewest, shards: 2, each: "COUNT=500", proves: "Of 1,000 drawn replays, each that is called exact gives the right table"},
