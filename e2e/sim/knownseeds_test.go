@@ -310,6 +310,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(15973274),
 		// A job with an open consent moves to a cluster that the hub has not heard from since its start.
 		drawMix(3146499247),
+		// A restored hub has missed that a version settled. Its cluster is lost, and an edit cannot take that version's state.
+		drawMix(2354865164),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -148,7 +148,7 @@ var refusedChanges = map[string]func(*scenario){
 		if st := s.job.GetStatus(); st.GetState() != string(flink.Failed) {
 			s.t.Errorf("the job is %s, want that it waits for a person: %s", st.GetState(), st.GetMessage())
 		}
-		s.says("Generation 3 cannot take the state that it wrote. Generation 2 cannot take the state that it wrote. To continue")
+		s.says("Generation 3 cannot take the job's newest state. Generation 2 cannot take the job's newest state. To continue")
 		s.succeeds("restart clicks --empty --wait")
 		s.runsClass(sim.OtherMeaning)
 	},

@@ -47,6 +47,11 @@ func (v Verdict) OfSnapshot() bool {
 	return v.ID == "snapshot-missing" || v.ID == "snapshot-corrupt" || v.ID == "state-file-missing"
 }
 
+// OfOtherVersion reports whether the snapshot to start from is whole, and a program or a Flink that is not this one has written it.
+func (v Verdict) OfOtherVersion() bool {
+	return slices.Contains([]string{"state-mismatch", "state-type", "snapshot-version", "max-parallelism"}, v.ID)
+}
+
 // OfMachine reports whether the machine lacks something, which the failure itself says in passing.
 func (v Verdict) OfMachine() bool {
 	return v.ID == "storage-full" || v.ID == "rest-port-taken" || v.OfEviction()

@@ -79,6 +79,7 @@ func (d *draft) facts(m Move) Facts {
 		KeepsHead:           d.keepsHeads(m.To),
 		Head:                j.History.Head,
 		OrderedStateless:    mayHaveStartedEmpty && d.hasOrderedStatelessSince(source.Status.ObservedGeneration),
+		nextUnheard:         d.nextUnheard(m, target.Status),
 		CalledOff:           calledOff(j.History),
 		endedOrigin:         endedByPerson(j.History, sign.Origin),
 		sourceHadRestart:    d.open().Restart.IsOpen() && d.open().Restart.At.Before(m.Began),

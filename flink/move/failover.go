@@ -16,6 +16,7 @@ type failover struct {
 	search
 	Fences  bool   // the target is asked for a marker
 	Storage string // what is known of the target's, see flink.LifeSign
+	Unheard Unheard
 }
 
 // FailsOver reports whether the job is in a failover, and has not run at the target yet.
@@ -123,6 +124,7 @@ func (f *failover) retry(now time.Time) {
 	f.Asked++
 	f.TargetRestart++
 	f.Unusable, f.UnusableWhy, f.Refused, f.Canceled = "", "", flink.RefusedChange{}, false
+	f.Unheard.Generation = 0
 	f.enter(Preparing, now, "")
 }
 
@@ -223,14 +225,19 @@ func (f *failover) awaitStart(facts Facts) {
 		}
 		f.RunsAt = facts.Now
 		f.enter(Moved, facts.Now, "") // who is lost forgets the job when it comes back
+	case facts.nextUnheard > 0 && hasYetToGiveReason(t):
 	case failed && t.RecordedRestart >= f.TargetRestart:
 		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
-		if lostItsRecord(t) {
+		switch {
+		case lostItsRecord(t):
 			f.TargetRestart++ // nothing speaks against the snapshot, but such an agent takes the last restart for carried out
 			if f.Below == "" {
 				f.Chosen = "" // no list can show whether the job has saved since
 			}
-		} else {
+		case facts.nextUnheard > 0 && refusesState(t):
+			f.Unheard.Generation = facts.nextUnheard
+		default:
+			f.Unheard.Generation = 0
 			f.Unusable, f.UnusableWhy, f.Missing, f.Refused = f.startsFrom(), t.Explained().Detail, snapshotMissing(t), t.RefusedChange
 		}
 		if isUnused := f.ChoiceGivenIn == f.Arrival && t.RefusedChange != (flink.RefusedChange{}); isUnused {
@@ -246,6 +253,7 @@ func (f *failover) awaitStart(facts Facts) {
 
 func (f *failover) carryOut(d *draft) {
 	f.takeReports(d)
+	f.orderUnheard(d)
 	switch target := d.clusters[f.To]; {
 	case f.Phase == Preparing:
 		f.followChoice(d)

@@ -84,6 +84,7 @@ type Move struct {
 	Steps                        []Step      `json:",omitempty"`
 
 	Refused flink.RefusedChange `json:",omitzero"` // of a Rescue: the change that a person can allow, so that the job starts from Unusable
+	Unheard Unheard             `json:",omitzero"` // of a Rescue
 }
 
 // Step is when a phase began.
@@ -139,7 +140,7 @@ func (h *handover) stored() Move {
 
 func (m Move) asFailover() *failover {
 	return &failover{
-		handover: m.handover(), Fences: m.Fences, Storage: m.Storage,
+		handover: m.handover(), Fences: m.Fences, Storage: m.Storage, Unheard: m.Unheard,
 		Below: m.Below, EarlierTerm: m.EarlierTerm, LostTerms: m.LostTerms, Watched: m.Watched,
 		SnapshotAt: m.SnapshotAt, Final: m.Final, Unusable: m.Unusable, UnusableWhy: m.UnusableWhy, Missing: m.Missing, Doubted: m.Doubted,
 		Refused: m.Refused, ChoiceGivenIn: m.ChoiceGivenIn, StartsEmpty: m.StartsEmpty, PassedAt: m.PassedAt, HeadWasKnown: m.HeadWasKnown,
@@ -153,6 +154,7 @@ func (f *failover) stored() Move {
 	m.SnapshotAt, m.Final, m.Unusable, m.UnusableWhy, m.Missing = f.SnapshotAt, f.Final, f.Unusable, f.UnusableWhy, f.Missing
 	m.Doubted, m.ChoiceGivenIn = f.Doubted, f.ChoiceGivenIn
 	m.Refused = f.Refused
+	m.Unheard = f.Unheard
 	m.StartsEmpty = f.StartsEmpty
 	m.HeadWasKnown = f.HeadWasKnown
 	m.PassedAt = f.PassedAt
@@ -285,6 +287,8 @@ type Facts struct {
 	sourceHadRestart bool
 	// arrivedEmpty is set if the job came to the source without state, as a person had asked, and no run is known since.
 	arrivedEmpty bool
+	// nextUnheard is the generation to try next if the target has failed for lack of a version that takes the job's state; 0: none.
+	nextUnheard int32
 	// RestartCanWait is set if the job has an open restart, and goes to an agent that keeps it open.
 	RestartCanWait bool
 	// ArrivesSuspended is Suspended for the spec that the job gets at the target.

@@ -86,6 +86,11 @@ func (f *RefusedRecord) isForState() bool {
 	return f.Reason == stateRefused || f.Reason == inFlightRefused || f.Reason == formatRefused
 }
 
+// IsReasonOfState reports whether the reason of a stalled job says that the last version that was tried does not fit its state.
+func IsReasonOfState(reason string) bool {
+	return reason == cannotReturn || (&RefusedRecord{Reason: reason}).isForState()
+}
+
 func isForState(d flink.Refusal) bool {
 	return d.Change.ID != "" || d.Kind == flink.RefusedInFlight || d.Kind == flink.RefusedFormat
 }
@@ -103,6 +108,9 @@ func (p *ledger) refuseReturn(r *RunRecord, why string, change flink.RefusedChan
 		without = returnWithoutState
 	}
 	e, lost := p.m.Refused.explained(p.order), fmt.Sprintf(returnLosesState, r.Generation)
+	if writer := p.m.Snapshot.Run; writer.Term != p.order.Term {
+		without = returnToWriter + without
+	}
 	ways := ownWords(returnWays, without)
 	e.Why, e.Detail = strings.TrimSuffix(e.Why, ". "+ways.Why), strings.TrimSuffix(e.Detail, ". "+ways.Detail) // of a return before this one
 	e.Remedies, e.Quote.Text = nil, joinWords(e.Quote.Text, "\n", "The state: "+why)
