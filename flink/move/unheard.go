@@ -34,20 +34,35 @@ func unheardVersions(j flink.Job, specOf fallback.History) []flink.Version {
 		}
 	}
 	var all []flink.Version
+	refused := refusedVersions(j.History, specOf)
 	for generation := oldest; generation < j.Generation; generation++ {
-		spec, isKnown := specOf(generation)
-		spec = spec.WithoutConsent().GivingUpNoMoreThan(j.Spec)
+		applied, isKnown := specOf(generation)
+		isRefused := slices.ContainsFunc(refused, func(v flink.Version) bool { // a move gives the same spec a new generation
+			return v.Generation <= generation && flink.SpecEqual(v.Spec.At(applied), applied)
+		})
+		spec := applied.WithoutConsent().GivingUpNoMoreThan(j.Spec)
 		spec.StateStorage = j.Spec.StateStorage
 		isNamed := slices.ContainsFunc(named, func(other flink.Spec) bool { return flink.SameRun(other.At(spec), spec) })
-		isRefused := slices.ContainsFunc(j.History.Versions, func(v flink.Verdict) bool {
-			return v.Generation == generation && v.Kind == flink.VersionRefused
-		})
 		if isUntried := !isNamed && !isRefused; isKnown && isUntried && spec.Stateful() {
 			named = append(named, spec)
 			all = append(all, flink.Version{Generation: generation, Spec: spec, Overrides: j.Overrides})
 		}
 	}
 	return all
+}
+
+// refusedVersions are the generations whose last verdict is a refusal.
+func refusedVersions(h flink.History, specOf fallback.History) (refused []flink.Version) {
+	for i, v := range h.Versions {
+		isLast := !slices.ContainsFunc(h.Versions[i+1:], func(later flink.Verdict) bool { return later.Generation == v.Generation })
+		if !isLast || v.Kind != flink.VersionRefused {
+			continue
+		}
+		if spec, isKnown := specOf(v.Generation); isKnown {
+			refused = append(refused, flink.Version{Generation: v.Generation, Spec: spec})
+		}
+	}
+	return refused
 }
 
 // nextUnheard is Facts.nextUnheard.

@@ -48,8 +48,12 @@ func failsToStart(w move.World, reason string) move.World {
 func startsFirst(w move.World) string { return w.Job.Fallback.Running.Spec.Jar.EntryClass }
 
 func TestAFailoverTriesEachUnheardVersionOnceAndWithoutConsent(t *testing.T) {
-	w := unheardEdits("Heard", "Refused", "Second", "Heard", "Second", "Third", "Last", "Last")
-	w.Job.History.Versions = []flink.Verdict{{Generation: 2, Kind: flink.VersionRefused}}
+	w := unheardEdits("Heard", "Refused", "Refused", "Second", "Heard", "Second", "Third", "Last", "Last")
+	w.Job.History.Versions = []flink.Verdict{
+		{Generation: 2, Kind: flink.VersionRefused},
+		{Generation: 4, Kind: flink.VersionRefused},
+		{Generation: 4, Restart: 1, Kind: flink.VersionRan},
+	}
 	var tried []string
 	for range 3 {
 		w = failsToStart(w, "CannotReturn")
