@@ -225,7 +225,7 @@ func (f *failover) awaitStart(facts Facts) {
 		}
 		f.RunsAt = facts.Now
 		f.enter(Moved, facts.Now, "") // who is lost forgets the job when it comes back
-	case facts.nextUnheard > 0 && hasYetToGiveReason(t):
+	case facts.nextUnheard > 0 && hasYetToGiveReason(t): // the reason decides whether that version is tried
 	case failed && t.RecordedRestart >= f.TargetRestart:
 		// The target looks again, in a term of its own: a lost cluster without a fence deletes its old snapshots.
 		switch {

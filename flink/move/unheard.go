@@ -10,8 +10,8 @@ import (
 )
 
 // A lost cluster may have run a version that an edit has replaced since, and the hub may not have heard of that. If no version that
-// the target knows can take the job's state, such a version has written it. A failover then tries them, the oldest first: a
-// cluster that goes silent has got the older orders, not the newer ones.
+// the target knows can take the job's state, such a version has probably written it. A failover then tries them, the oldest first:
+// a cluster that goes silent has got the older orders, not the newer ones.
 
 // Unheard is the version that a failover has its target start before the job's spec. The zero value is none.
 type Unheard struct {
@@ -43,7 +43,9 @@ func unheardVersions(j flink.Job, specOf fallback.History) []flink.Version {
 		spec := applied.WithoutConsent().GivingUpNoMoreThan(j.Spec)
 		spec.StateStorage = j.Spec.StateStorage
 		isNamed := slices.ContainsFunc(named, func(other flink.Spec) bool { return flink.SameRun(other.At(spec), spec) })
-		if isUntried := !isNamed && !isRefused; isKnown && isUntried && spec.Stateful() {
+		isUntried := !isNamed && !isRefused
+		canTakeState := isKnown && spec.Stateful()
+		if isUntried && canTakeState {
 			named = append(named, spec)
 			all = append(all, flink.Version{Generation: generation, Spec: spec, Overrides: j.Overrides})
 		}
