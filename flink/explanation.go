@@ -20,6 +20,8 @@ type Explanation struct {
 	RetryAt      time.Time `json:",omitzero"` // when the agent tries again by itself
 
 	OlderSnapshot, OlderFlink string `json:",omitzero"` // see OldState
+	// LacksOwnSnapshot is set if the job cannot start since its own snapshot is missing or unreadable, and not one that a restart names.
+	LacksOwnSnapshot bool `json:",omitzero"`
 }
 
 // Equal reports whether two explanations say the same. Either may be nil.
@@ -29,7 +31,7 @@ func (e *Explanation) Equal(o *Explanation) bool {
 	}
 	sameWords := e.Why == o.Why && e.Quote == o.Quote && e.Detail == o.Detail
 	sameFailures := e.Failures == o.Failures && e.FailingSince.Equal(o.FailingSince) && e.AfterEdit == o.AfterEdit
-	sameOldState := e.OlderSnapshot == o.OlderSnapshot && e.OlderFlink == o.OlderFlink
+	sameOldState := e.OlderSnapshot == o.OlderSnapshot && e.OlderFlink == o.OlderFlink && e.LacksOwnSnapshot == o.LacksOwnSnapshot
 	sameWayOut := e.RetryAt.Equal(o.RetryAt) && slices.Equal(e.Remedies, o.Remedies)
 	return sameWords && sameFailures && sameOldState && sameWayOut
 }

@@ -312,6 +312,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(3146499247),
 		// A restored hub has missed that a version settled. Its cluster is lost, and an edit cannot take that version's state.
 		drawMix(2354865164),
+		// A restart is refused after a failover without a fence, and the old cluster has discarded the job's own checkpoint.
+		drawMix(129759275),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -100,7 +100,11 @@ func Repeat(earlier []Move, j flink.Job, st flink.Status) (Move, bool) {
 }
 
 // refusesRestart reports whether a job stands still by the refusal that has ended its last restart. That says nothing of its own state.
+// An agent of 1.0 does not tell when it has gone on to look for the job's own snapshot.
 func refusesRestart(h flink.History, st flink.Status) bool {
+	if st.Explained().LacksOwnSnapshot {
+		return false
+	}
 	last := history.Last(h, flink.Intent.IsRestart)
 	hasEndedWithIt := !last.ClosedAt.Before(st.Condition(flink.ConditionStalled).LastTransitionTime)
 	isRefusedChoice := last.Outcome == flink.IntentRefused && last.From != ""

@@ -38,7 +38,7 @@ func findNamedSnapshot(p *pass, _ *RunRecord) *Plan {
 	if !p.namesStart() {
 		return nil
 	}
-	return p.findSnapshot(p.open().Naming().From, "restart --from", p.goingOn())
+	return p.findNamed(p.open().Naming(), p.goingOn())
 }
 
 func refuseOlderFlink(p *pass, c *RunRecord) *Plan {

@@ -58,6 +58,14 @@ func (p *facts) toNamed() string {
 	return fmt.Sprintf(nextStartsNamed, p.namedWords()+p.askedBy(), stays)
 }
 
+// findNamed is findSnapshot for the snapshot of an intent.
+func (p *pass) findNamed(i flink.Intent, st flink.JobState) *Plan {
+	if p.askedBy() == "" {
+		return p.findSnapshot(i.From, "the job's state", st)
+	}
+	return p.findSnapshot(i.From, "restart --from", st)
+}
+
 // findSnapshot asks whether a snapshot that somebody named exists, before anything that runs is touched. A place that cannot be
 // looked at from here is left to Flink. nil: it is there. again: it is not, and the order is refused.
 func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
@@ -73,7 +81,9 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 		if p.namesStart() && p.m.Snapshot.IsZero() && (p.m.Current == nil || p.open().Arrival.IsOpen()) { // it came with a move: the job has no state of its own here
 			missing = advisingAnySnapshot(missing)
 		}
+		isOwn := p.namesStart() && p.open().Naming().IsArrival() // the refusal ends an open restart
 		p.refuseMissing(missing, ownWords(ownSnapshotIsGone))
+		p.m.Refused.LacksOwnSnapshot = isOwn
 		return again
 	}
 	return nil
@@ -95,9 +105,10 @@ func (p *ledger) refuseFailedStart(c *RunRecord, failed flink.Explanation) {
 	lacksSnapshot := c.Intended != "" && failure.ClassifyCause(c.End.Cause, failure.AtRestore).OfSnapshot()
 	if lacksSnapshot && p.followsRefusedRestart() {
 		p.refuseWayBack(c, followedBy(ownWords(ownSnapshotUnread, c.Intended), p.otherSnapshot(c)))
-		return
+	} else {
+		p.refuse(c, "StartFailed", followedBy(failed, p.wayToState(c)))
 	}
-	p.refuse(c, "StartFailed", followedBy(failed, p.wayToState(c)))
+	p.m.Refused.LacksOwnSnapshot = lacksSnapshot && history.Find(p.m.History, c.Intents.Start).From == ""
 }
 
 func (p *facts) followsRefusedRestart() bool {

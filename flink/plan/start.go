@@ -82,7 +82,7 @@ func (p *pass) startPath() (path, why string, pl *Plan) {
 	switch next.Basis {
 	case history.ByIntent:
 		if why = p.namedWords() + p.askedBy(); p.m.Next == nil || p.forbidsNamed() {
-			pl = p.findSnapshot(next.Naming().From, "restart --from", flink.Starting)
+			pl = p.findNamed(next.Naming(), flink.Starting)
 		}
 	case history.Emptied:
 		why = "without state" + asRestartAsks
@@ -118,6 +118,7 @@ func ofNoState(head flink.Head, open history.Open) flink.Explanation {
 func (p *pass) impossible() *Plan {
 	f := p.m.Refused
 	about := f.explained(p.order)
+	about.LacksOwnSnapshot = f.LacksOwnSnapshot
 	p.dropNext()
 	if c := p.m.Current; c != nil && p.look(c).Alive() {
 		st := flink.Failed

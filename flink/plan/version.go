@@ -236,6 +236,8 @@ type RefusedRecord struct {
 	Beside     bool      `json:",omitzero"` // with RetryAt: it failed beside a run that works
 	// Misfit is set if Flink has found that Run cannot take the job's state.
 	Misfit bool `json:",omitzero"`
+	// LacksOwnSnapshot is set if the job's own snapshot is missing or unreadable, and not one that a restart names.
+	LacksOwnSnapshot bool `json:",omitzero"`
 	// Ended is the restart that has ended by it; zero: none has.
 	Ended flink.IntentID `json:",omitzero"`
 	// Change is set if it is refused because of the job's state.

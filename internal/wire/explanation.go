@@ -30,6 +30,7 @@ func explanationToProto(e *flink.Explanation) *flinkv1.Explanation {
 	p := flinkv1.Explanation_builder{
 		Why: e.Why, Cause: QuoteToProto(e.Quote), Detail: e.Detail, Failures: e.Failures, FailingSince: stamp(e.FailingSince),
 		AfterEdit: e.AfterEdit, RetryAt: stamp(e.RetryAt), OlderSnapshot: e.OlderSnapshot, OlderFlink: e.OlderFlink,
+		LacksOwnSnapshot: e.LacksOwnSnapshot,
 	}
 	for _, r := range e.Remedies {
 		p.Remedies = append(p.Remedies, flinkv1.Remedy_builder{Kind: string(r.Kind), From: r.Target}.Build())
@@ -45,6 +46,7 @@ func explanationFromProto(p *flinkv1.Explanation) *flink.Explanation {
 	e := &flink.Explanation{
 		Why: p.GetWhy(), Quote: QuoteFromProto(p.GetCause()), Detail: p.GetDetail(), Failures: p.GetFailures(), FailingSince: moment(p.GetFailingSince()),
 		AfterEdit: p.GetAfterEdit(), RetryAt: moment(p.GetRetryAt()), OlderSnapshot: p.GetOlderSnapshot(), OlderFlink: p.GetOlderFlink(),
+		LacksOwnSnapshot: p.GetLacksOwnSnapshot(),
 	}
 	for _, r := range p.GetRemedies()[:min(len(p.GetRemedies()), maxAgentRemedies)] {
 		e.Remedies = append(e.Remedies, flink.Remedy{Kind: flink.RemedyKind(r.GetKind()), Target: r.GetFrom()})

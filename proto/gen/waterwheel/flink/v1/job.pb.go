@@ -5990,19 +5990,20 @@ func (b0 Outdated_builder) Build() *Outdated {
 
 // Explanation is why a job is in its situation, and what its agent advises.
 type Explanation struct {
-	state                    protoimpl.MessageState `protogen:"opaque.v1"`
-	xxx_hidden_Why           string                 `protobuf:"bytes,1,opt,name=why"`
-	xxx_hidden_Cause         *Cause                 `protobuf:"bytes,2,opt,name=cause"`
-	xxx_hidden_Remedies      *[]*Remedy             `protobuf:"bytes,3,rep,name=remedies"`
-	xxx_hidden_Detail        string                 `protobuf:"bytes,4,opt,name=detail"`
-	xxx_hidden_Failures      int32                  `protobuf:"varint,5,opt,name=failures"`
-	xxx_hidden_FailingSince  *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=failing_since,json=failingSince"`
-	xxx_hidden_AfterEdit     bool                   `protobuf:"varint,7,opt,name=after_edit,json=afterEdit"`
-	xxx_hidden_RetryAt       *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=retry_at,json=retryAt"`
-	xxx_hidden_OlderSnapshot string                 `protobuf:"bytes,9,opt,name=older_snapshot,json=olderSnapshot"`
-	xxx_hidden_OlderFlink    string                 `protobuf:"bytes,10,opt,name=older_flink,json=olderFlink"`
-	unknownFields            protoimpl.UnknownFields
-	sizeCache                protoimpl.SizeCache
+	state                       protoimpl.MessageState `protogen:"opaque.v1"`
+	xxx_hidden_Why              string                 `protobuf:"bytes,1,opt,name=why"`
+	xxx_hidden_Cause            *Cause                 `protobuf:"bytes,2,opt,name=cause"`
+	xxx_hidden_Remedies         *[]*Remedy             `protobuf:"bytes,3,rep,name=remedies"`
+	xxx_hidden_Detail           string                 `protobuf:"bytes,4,opt,name=detail"`
+	xxx_hidden_Failures         int32                  `protobuf:"varint,5,opt,name=failures"`
+	xxx_hidden_FailingSince     *timestamppb.Timestamp `protobuf:"bytes,6,opt,name=failing_since,json=failingSince"`
+	xxx_hidden_AfterEdit        bool                   `protobuf:"varint,7,opt,name=after_edit,json=afterEdit"`
+	xxx_hidden_RetryAt          *timestamppb.Timestamp `protobuf:"bytes,8,opt,name=retry_at,json=retryAt"`
+	xxx_hidden_OlderSnapshot    string                 `protobuf:"bytes,9,opt,name=older_snapshot,json=olderSnapshot"`
+	xxx_hidden_OlderFlink       string                 `protobuf:"bytes,10,opt,name=older_flink,json=olderFlink"`
+	xxx_hidden_LacksOwnSnapshot bool                   `protobuf:"varint,11,opt,name=lacks_own_snapshot,json=lacksOwnSnapshot"`
+	unknownFields               protoimpl.UnknownFields
+	sizeCache                   protoimpl.SizeCache
 }
 
 func (x *Explanation) Reset() {
@@ -6102,6 +6103,13 @@ func (x *Explanation) GetOlderFlink() string {
 	return ""
 }
 
+func (x *Explanation) GetLacksOwnSnapshot() bool {
+	if x != nil {
+		return x.xxx_hidden_LacksOwnSnapshot
+	}
+	return false
+}
+
 func (x *Explanation) SetWhy(v string) {
 	x.xxx_hidden_Why = v
 }
@@ -6140,6 +6148,10 @@ func (x *Explanation) SetOlderSnapshot(v string) {
 
 func (x *Explanation) SetOlderFlink(v string) {
 	x.xxx_hidden_OlderFlink = v
+}
+
+func (x *Explanation) SetLacksOwnSnapshot(v bool) {
+	x.xxx_hidden_LacksOwnSnapshot = v
 }
 
 func (x *Explanation) HasCause() bool {
@@ -6195,6 +6207,8 @@ type Explanation_builder struct {
 	// The last snapshot of an earlier major version of Flink, and that version.
 	OlderSnapshot string
 	OlderFlink    string
+	// The job cannot start, since its own snapshot is missing or unreadable. It is false for a snapshot that a restart names.
+	LacksOwnSnapshot bool
 }
 
 func (b0 Explanation_builder) Build() *Explanation {
@@ -6211,6 +6225,7 @@ func (b0 Explanation_builder) Build() *Explanation {
 	x.xxx_hidden_RetryAt = b.RetryAt
 	x.xxx_hidden_OlderSnapshot = b.OlderSnapshot
 	x.xxx_hidden_OlderFlink = b.OlderFlink
+	x.xxx_hidden_LacksOwnSnapshot = b.LacksOwnSnapshot
 	return m0
 }
 
@@ -11993,7 +12008,7 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\bOutdated\x12\x14\n" +
 	"\x05image\x18\x01 \x01(\tR\x05image\x12\x1a\n" +
 	"\blauncher\x18\x02 \x01(\bR\blauncher\x12\x1a\n" +
-	"\bsettings\x18\x03 \x01(\bR\bsettings\"\x9d\x03\n" +
+	"\bsettings\x18\x03 \x01(\bR\bsettings\"\xcb\x03\n" +
 	"\vExplanation\x12\x10\n" +
 	"\x03why\x18\x01 \x01(\tR\x03why\x120\n" +
 	"\x05cause\x18\x02 \x01(\v2\x1a.waterwheel.flink.v1.CauseR\x05cause\x127\n" +
@@ -12007,7 +12022,8 @@ const file_waterwheel_flink_v1_job_proto_rawDesc = "" +
 	"\x0eolder_snapshot\x18\t \x01(\tR\rolderSnapshot\x12\x1f\n" +
 	"\volder_flink\x18\n" +
 	" \x01(\tR\n" +
-	"olderFlink\"y\n" +
+	"olderFlink\x12,\n" +
+	"\x12lacks_own_snapshot\x18\v \x01(\bR\x10lacksOwnSnapshot\"y\n" +
 	"\x05Cause\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x1c\n" +
 	"\texception\x18\x02 \x01(\tR\texception\x12\x12\n" +
