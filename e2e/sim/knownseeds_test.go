@@ -314,6 +314,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(2354865164),
 		// A restart is refused after a failover without a fence, and the old cluster has discarded the job's own checkpoint.
 		drawMix(129759275),
+		// An undeleted job gets an older Flink before it has run again.
+		drawMix(1713122578),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -89,6 +89,19 @@ func Undeleted(deleted flink.History) (h flink.History) {
 	return h
 }
 
+// IsUndeleted reports whether a job has come back from a deletion with its state.
+func IsUndeleted(h flink.History) bool {
+	return slices.ContainsFunc(h.Intents, func(i flink.Intent) bool {
+		return i.By == flink.IntentByUndelete || i.By == flink.IntentByUndeleteInDoubt
+	})
+}
+
+// RanOnlyBeforeDeletion reports whether the first generation of an undeleted job still has its state, and has not been tried since.
+func RanOnlyBeforeDeletion(h flink.History) bool {
+	isJudged := slices.ContainsFunc(h.Versions, func(v flink.Verdict) bool { return v.Generation == 1 })
+	return IsUndeleted(h) && h.Head.Generation == 1 && !isJudged
+}
+
 // Arrived records the state that a term begins with. An arrival without From says that the job has none.
 func Arrived(h flink.History, arrival flink.Intent) flink.History {
 	return Record(Local{History: h}, Ordered{Arrival: arrival}).History

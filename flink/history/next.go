@@ -105,6 +105,9 @@ func NextAfter(h flink.History, ran int32, o flink.Order) Start {
 			s.Worked = max(s.Worked, v.Generation)
 		}
 	}
+	if o.Generation > 1 && RanOnlyBeforeDeletion(h) {
+		s.Worked = max(s.Worked, 1)
+	}
 	return s
 }
 

@@ -28,7 +28,7 @@ func (p *facts) namedWords() string {
 
 // askedBy says who named the start, if that is known to be a restart.
 func (p *facts) askedBy() string {
-	if p.open().Naming().IsArrival() && p.arrived() {
+	if p.open().Naming().IsArrival() && p.broughtState() {
 		return ""
 	}
 	return asRestartAsks
@@ -36,6 +36,9 @@ func (p *facts) askedBy() string {
 
 // arrived reports whether the job may have run before its term here.
 func (p *facts) arrived() bool { return p.order.Term > 1 }
+
+// broughtState reports whether the job came here by a move, a failover or an undelete, and so with the state of runs that are not known.
+func (p *facts) broughtState() bool { return p.arrived() || history.IsUndeleted(p.m.History) }
 
 // ownStateStays says which state a job still has whose run could not start by its restart; empty: that is not the case.
 func (p *facts) ownStateStays(c *RunRecord) flink.Explanation {

@@ -33,7 +33,7 @@ func (p *facts) otherSnapshot(c *RunRecord) (ways flink.Explanation) {
 	_, part, _ := flink.PartOf(c.Intended)
 	term := flink.Stored{Name: part}.Term()
 	isOfEarlierTerm := term > 0 && term < p.order.Term // after a restart the order no longer names it
-	cameWithIt := p.arrived() && c.Reads == "" && (isOfEarlierTerm || flink.SamePath(c.Intended, history.LastStart(p.m.History).From))
+	cameWithIt := p.broughtState() && c.Reads == "" && (isOfEarlierTerm || flink.SamePath(c.Intended, history.LastStart(p.m.History).From))
 	switch before, damaged := failure.Damage(c.End.Cause); {
 	case c.Intended == "":
 		return ways

@@ -41,6 +41,7 @@ type Job struct {
 	SharesFlink         bool
 	StateIsOnHeap       bool // known only while its state grows
 	HasOtherVersion     bool // one that ran differs from the spec
+	EditedSinceUndelete bool // the version that it came back with still has its state, and differs from the spec
 	RunsEqualSpec       bool // the earlier generation that runs has the same spec as the newest
 	LacksLastVersion    bool // a restored hub has lost the spec before the newest; known only during a failover
 	// LeftState is the last snapshot of a deleted job of its name, which this job did not start from; empty: none.

@@ -109,7 +109,7 @@ func hasBetterVersion(f *Facts) bool {
 	if earlierRuns := s.ObservedGeneration > 0 && s.ObservedGeneration < newest; earlierRuns && s.State == flink.Running {
 		return !f.Job.RunsEqualSpec
 	}
-	newestNeverWorked := len(s.Settled) > 0 && !slices.Contains(s.Settled, newest)
+	newestNeverWorked := f.Job.EditedSinceUndelete || len(s.Settled) > 0 && !slices.Contains(s.Settled, newest)
 	return newestNeverWorked && f.Job.HasOtherVersion && s.State != flink.Finished
 }
 

@@ -80,6 +80,9 @@ func (s *service) gather(view *store.View, job store.Job, caller report.Rights) 
 	}
 	ran := s.presentGeneration(view, job, known.Status)
 	known.Job.HasOtherVersion = isWayBack(job.Fallback.Running, job, ran, known.Status) || isWayBack(job.Fallback.Good, job, ran, known.Status)
+	if first, hasState := s.cfg.Store.UndeletedSpec(view, job); hasState && flink.NeedsNewRun(first, job.Spec) {
+		known.Job.HasOtherVersion, known.Job.EditedSinceUndelete = true, true
+	}
 	if v := job.Fallback.Running; v != nil && v.Generation == known.Status.ObservedGeneration {
 		known.Job.RunsEqualSpec = flink.SpecEqual(v.Spec.RolledBackFrom(job.Spec, true), job.Spec)
 	}

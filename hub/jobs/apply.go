@@ -145,8 +145,11 @@ func (s *Service) refusal(t *store.Txn, o outcome, c change, place []flink.Fault
 		if f.IsRefused() {
 			wrote = f.Running.Spec
 		}
-		place = slices.Concat(place, flink.NeedsConsent(wrote, c.want.Spec), flink.NeedsSavepoint(wrote, c.want.Spec),
-			needsWorkingJob(wrote, c.want.Spec, f.Good, c.heard))
+		consent := flink.NeedsConsent(wrote, c.want.Spec)
+		if first, hasState := s.store.UndeletedSpec(t, have); hasState && flink.NeedsConsent(first, c.want.Spec) == nil {
+			consent = nil // the older Flink of an edit has never had the state
+		}
+		place = slices.Concat(place, consent, flink.NeedsSavepoint(wrote, c.want.Spec), needsWorkingJob(wrote, c.want.Spec, f.Good, c.heard))
 	}
 	if isOfSpec := c.heard.ObservedGeneration == have.Generation; o.exists && isOfSpec {
 		place = append(place, c.heard.TaskLimit.Refuses(have.Spec, c.want.Spec)...)

@@ -16,6 +16,15 @@ func (s *Store) Reported(j Job, clusterUID string) Job {
 	return j
 }
 
+// UndeletedSpec is the spec that an edited job came back with, while no version has run with its state since.
+func (s *Store) UndeletedSpec(r Assignments, j Job) (spec flink.Spec, hasState bool) {
+	isEdited := j.Generation > 1 && history.IsUndeleted(j.History) // a list asks for thousands of jobs, so this comes first
+	if !isEdited || !history.RanOnlyBeforeDeletion(s.WithHistory(r, j).History) {
+		return flink.Spec{}, false
+	}
+	return s.History(j)(1)
+}
+
 // History finds the specs of a job. It reads the disk only for an earlier generation that may still be there.
 func (s *Store) History(j Job) fallback.History {
 	return func(generation int32) (flink.Spec, bool) {
