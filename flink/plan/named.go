@@ -84,12 +84,17 @@ func (p *pass) findSnapshot(path, named string, st flink.JobState) *Plan {
 		if p.namesStart() && p.m.Snapshot.IsZero() && (p.m.Current == nil || p.open().Arrival.IsOpen()) { // it came with a move: the job has no state of its own here
 			missing = advisingAnySnapshot(missing)
 		}
-		isOwn := p.namesStart() && p.open().Naming().IsArrival() // the refusal ends an open restart
-		p.refuseMissing(missing, ownWords(ownSnapshotIsGone))
-		p.m.Refused.LacksOwnSnapshot = isOwn
+		p.refuseNotFound(missing)
 		return again
 	}
 	return nil
+}
+
+// refuseNotFound stops a job whose next run has no snapshot at its path, and records whose snapshot that is.
+func (p *ledger) refuseNotFound(missing flink.Explanation) {
+	isOwn := p.namesStart() && p.open().Naming().IsArrival() // asked first, since the refusal ends an open restart
+	p.refuseMissing(missing, ownWords(ownSnapshotIsGone))
+	p.m.Refused.LacksOwnSnapshot = isOwn
 }
 
 // refuseMissing stops a job whose snapshot is gone, or not known. If it was on its way back from a refused restart, the cause of
