@@ -69,6 +69,16 @@ func TestAnUndeleteKeepsTheStateThatAStatelessVersionHasInPlaceOfARefusedEdit(t 
 	})
 }
 
+func TestAnUndeletedJobWhoseSnapshotIsGoneBlamesNoRestart(t *testing.T) {
+	withClicks(t, func(f *fleet) {
+		savepoint := f.deleteClicks()
+		f.storage.Lose(f.storage.Files("file:/state/default"))
+		f.run("undelete clicks")
+		f.rest()
+		f.shows("why clicks", "job's state "+savepoint+": there is no complete snapshot", "!estart --from "+savepoint, "restart clicks --empty")
+	})
+}
+
 func TestANewJobWithTheNameOfADeletedOneSaysWhereTheStateIs(t *testing.T) {
 	withClicks(t, func(f *fleet) {
 		savepoint := f.deleteClicks()
