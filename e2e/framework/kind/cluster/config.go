@@ -14,6 +14,12 @@ const (
 	auditNodePolicy = "/etc/kubernetes/audit-policy.yaml"
 )
 
+// rareStats stops containerd from sampling each container every second. No test reads the rates that follow, and in five nodes on two
+// cores the sampling takes processor time from Flink.
+const rareStats = `[plugins."io.containerd.cri.v1.runtime"]
+stats_collect_period = "1m"
+`
+
 func (c *Cluster) policyFile() string { return filepath.Join(c.dir, "audit-policy.yaml") }
 
 // kindConfig is the cluster in kind's words.
@@ -27,6 +33,8 @@ func kindConfig(c *Cluster, o Options) *v1alpha4.Cluster {
 		Name: c.Name,
 		// the node built here has a network of its own; kind's comes as an image
 		Networking: v1alpha4.Networking{DisableDefaultCNI: builtHere(o.Image)},
+
+		ContainerdConfigPatches: []string{rareStats},
 	}
 	if o.IPv6 {
 		conf.Networking.IPFamily = v1alpha4.IPv6Family
