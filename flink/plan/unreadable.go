@@ -29,11 +29,12 @@ func (p *ledger) takeNewest(s flink.Snapshot) {
 // is empty if something else was wrong.
 func (p *facts) otherSnapshot(c *RunRecord) (ways flink.Explanation) {
 	v := failure.ClassifyCause(c.End.Cause, failure.AtRestore)
-	// Which program and which Flink wrote the snapshot of a move is not known here, so no change of the spec is sure to help.
+	// Which program and which Flink wrote the snapshot of an arrival is not known here, so no change of the spec is sure to help.
 	_, part, _ := flink.PartOf(c.Intended)
 	term := flink.Stored{Name: part}.Term()
 	isOfEarlierTerm := term > 0 && term < p.order.Term // after a restart the order no longer names it
-	cameWithIt := p.broughtState() && c.Reads == "" && (isOfEarlierTerm || flink.SamePath(c.Intended, history.LastStart(p.m.History).From))
+	isFromElsewhere := isOfEarlierTerm || flink.SamePath(c.Intended, history.LastStart(p.m.History).From)
+	cameWithIt := p.broughtState() && c.Reads == "" && isFromElsewhere
 	switch before, damaged := failure.Damage(c.End.Cause); {
 	case c.Intended == "":
 		return ways
