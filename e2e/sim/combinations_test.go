@@ -30,7 +30,6 @@ var combinations = []struct {
 		s.run("failover south --to north --confirm-it-is-down")
 		s.says("is lost")
 		s.run("move clicks --cancel")
-		s.oracle.with(func() { clear(s.oracle.lostAt) }) // no cluster has heard of the failover
 		s.wait(time.Second)
 		s.repair("north")
 		s.repair("south")

@@ -316,6 +316,8 @@ func TestKnownSeeds(t *testing.T) {
 		drawMix(129759275),
 		// An undeleted job gets an older Flink before it has run again.
 		drawMix(1713122578),
+		// After a canceled failover, a restart without state runs a version that never saves.
+		drawMix(3478671398),
 	} {
 		t.Run(fmt.Sprint(m.seed), func(t *testing.T) {
 			r := m.play(t)

@@ -50,6 +50,7 @@ type oracle struct {
 	lasted    sim.Event            // the end of the last run that its agent can have taken for settled
 	terms     map[int32]*sim.Place // where a job of each has started
 	lostAt    map[int32]time.Time  // terms that a failover gave up: what they write later does not count
+	lastTerm  int32                // the highest that has started, or has fenced the others
 	leftAt    map[string]time.Time // when each cluster last lost its connection
 	destroyed map[*sim.Place]bool  // their jobs fail over when a new cluster takes the name
 	given     map[string]bool      // parts that the user wants deleted
@@ -123,6 +124,9 @@ func (o *oracle) see(e sim.Event) {
 		if why := o.output.see(e, isChosen); why != "" {
 			o.breaks(writesOnce, "%s", why)
 		}
+	}
+	if e.Kind == sim.Started || e.Kind == sim.Fenced {
+		o.lastTerm = max(o.lastTerm, run.Term)
 	}
 	switch e.Kind {
 	case sim.Fenced:

@@ -186,6 +186,7 @@ func (s *scenario) look() {
 	}
 	s.must(err)
 	s.job = j
+	s.noteCanceledFailover()
 	st, run := j.GetStatus(), s.shownRun()
 	s.oracle.with(func() {
 		e, ok := s.oracle.settled[run]
