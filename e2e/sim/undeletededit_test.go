@@ -63,3 +63,27 @@ func TestAnUndeletedJobRollsBackFromAnotherMeaningOfItsState(t *testing.T) {
 		s.runsWithState()
 	}).check(t)
 }
+
+func TestAJobWhoseStateIsNotKnownIsNotAdvisedToRollBack(t *testing.T) {
+	t.Parallel()
+	play(t, nil, func(s *scenario) {
+		s.succeeds("delete job clicks --policy cancel --wait")
+		s.succeeds("undelete clicks")
+		s.succeeds("restart clicks --from file:/nowhere")
+		s.deploy(sim.ChangesType)
+		s.setState(flink.StateRunning)
+		s.offers()
+		s.says("no complete snapshot at that path")
+
+		s.succeeds("restart clicks")
+		s.offers()
+		s.says("not known for certain")
+
+		s.succeeds("restart clicks --from " + s.newestPath())
+		s.offers("rollback") // now the edit has failed
+		s.succeeds("rollback clicks")
+		s.succeeds("restart clicks --from " + s.newestPath())
+		s.runsClass(sim.Works)
+		s.runsWithState()
+	}).check(t)
+}

@@ -97,7 +97,7 @@ func withChangesOfSpec(f *Facts, others []flink.Remedy) []flink.Remedy {
 		return others
 	}
 	var all []flink.Remedy
-	if f.Status.RefusedChange.ID == "" && hasBetterVersion(f) {
+	if f.Status.RefusedChange.ID == "" && hasBetterVersion(f) && !lacksKnownState(f) {
 		all = flink.Remedies(flink.RemedyRollBack)
 	}
 	return slices.Concat(all, others, flink.Remedies(flink.RemedyEdit))
@@ -111,6 +111,13 @@ func hasBetterVersion(f *Facts) bool {
 	}
 	newestNeverWorked := f.Job.EditedSinceUndelete || len(s.Settled) > 0 && !slices.Contains(s.Settled, newest)
 	return newestNeverWorked && f.Job.HasOtherVersion && s.State != flink.Finished
+}
+
+// lacksKnownState reports whether the job only waits for a person to name its state. An earlier version with state would wait too.
+func lacksKnownState(f *Facts) bool {
+	h, e := f.Status.History, f.Status.Explained()
+	asksForState := e.Quote.ID == "" && slices.Contains(e.Remedies, flink.Remedy{Kind: flink.RemedyRestartEmpty})
+	return asksForState && h != nil && history.Next(*h, flink.Order{Generation: f.Job.Generation}).Basis == history.AskPerson
 }
 
 // waysOfChange decide about a change that is refused because of the job's state: to replay exactly, to undo it, and then each other way to
